@@ -7,26 +7,50 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("this is a folder of the project")
 }
 
+fn pages_in(folder: &str) -> Vec<PathBuf> {
+    let files = fs::read_dir(root().join(folder)).expect("a folder of the project").flatten();
+    files.map(|entry| entry.path()).filter(|path| path.extension().is_some_and(|ending| ending == "md")).collect()
+}
+
+/// Returns the anchor that GitHub gives a heading: lower case, without punctuation, with hyphens for spaces.
+fn anchor(heading: &str) -> String {
+    let text = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
+    text.chars().filter(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_')).collect()
+}
+
+/// Tells whether a link of `page` names a file that exists and, after a `#`, one of its headings.
+fn leads_somewhere(page: &Path, link: &str) -> bool {
+    let (file, heading) = link.split_once('#').unwrap_or((link, ""));
+    let target = if file.is_empty() { page.to_owned() } else { page.with_file_name(file) };
+    let has_heading = |text: String| text.lines().any(|line| line.starts_with('#') && anchor(line) == heading);
+    link.contains("://")
+        || if heading.is_empty() { target.exists() } else { fs::read_to_string(target).is_ok_and(has_heading) }
+}
+
 #[test]
-fn every_link_leads_to_a_file_and_every_decision_is_in_the_index() {
-    let mut pages: Vec<PathBuf> = ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "server/raft/tests/README.md"]
-        .map(|page| root().join(page))
-        .into();
-    let decisions = root().join("docs/decisions");
-    for folder in [&root().join("docs"), &decisions] {
-        let files = fs::read_dir(folder).expect("a folder of the project").flatten().map(|entry| entry.path());
-        pages.extend(files.filter(|path| path.extension().is_some_and(|ending| ending == "md")));
+fn every_link_leads_to_a_file_or_a_heading() {
+    let mut broken = Vec::new();
+    for page in ["", "docs", "docs/decisions", "tutor", "server/raft/tests"].into_iter().flat_map(pages_in) {
+        let text = fs::read_to_string(&page).expect("pages are text");
+        let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
+        let dead = links.filter(|link| !leads_somewhere(&page, link));
+        broken.extend(dead.map(|link| format!("{}: {link}", page.display())));
     }
-    let index = fs::read_to_string(decisions.join("README.md")).expect("it is there");
-    for page in &pages {
-        let (folder, name) =
-            (page.parent().expect("a file lies in a folder"), page.file_name().expect("it has a name"));
-        let is_listed = name == "README.md" || index.contains(&*name.to_string_lossy());
-        assert!(folder != decisions || is_listed, "{} has no line in docs/decisions/README.md", page.display());
-        let text = fs::read_to_string(page).expect("pages are text");
-        for link in text.split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next()) {
-            let leads_somewhere = link.is_empty() || link.contains("://") || folder.join(link).exists();
-            assert!(leads_somewhere, "{} links to {link}, which is not there", page.display());
-        }
+    assert!(broken.is_empty(), "these links lead nowhere:\n{}", broken.join("\n"));
+}
+
+#[test]
+fn a_missing_file_or_heading_is_noticed() {
+    let readme = root().join("README.md");
+    assert!(leads_somewhere(&readme, "#limits") && leads_somewhere(&readme, "docs/install.md#from-source"));
+    assert!(!leads_somewhere(&readme, "docs/install.md#limits") && !leads_somewhere(&readme, "docs/nothing.md"));
+}
+
+#[test]
+fn every_decision_is_in_the_index() {
+    let index = fs::read_to_string(root().join("docs/decisions/README.md")).expect("it is there");
+    for page in pages_in("docs/decisions") {
+        let name = page.file_name().expect("it has a name").to_string_lossy();
+        assert!(name == "README.md" || index.contains(&*name), "{name} has no line in docs/decisions/README.md");
     }
 }
