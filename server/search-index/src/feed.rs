@@ -63,7 +63,7 @@ pub async fn keep(finder: Arc<Finder>, state: impl State, options: Options) {
                 trouble
             }
         };
-        tracing::warn!(%trouble, "there is no search for now; its index is rebuilt soon");
+        tracing::warn!(%trouble, "search is unavailable until its index is rebuilt");
         tokio::time::sleep(RETRY).await;
     }
 }

@@ -35,7 +35,7 @@ pub struct MemberStatus {
     pub degraded: bool,
     /// For how many milliseconds it has answered and not been behind, `None` while it does not or is; only a leader knows.
     pub healthy_ms: Option<u64>,
-    /// The next change for it and its time, or what is in the way: "becomes a voter in 6 s", "offline 1:12; replaced at
+    /// The next change for it and its time, or what is in the way: "becomes a voter in 6 s", "offline 1:12; replaced after
     /// 5:00 if a spare is healthy". Empty if there is nothing to say, and on nodes that do not lead.
     pub next: String,
 }
