@@ -1,6 +1,13 @@
-# What Prometheus needs to watch a cluster of Lectern from another machine. Make its certificate beside the authority:
-#   lectern-server certs collector --dir certs --name prometheus
-# On each node, metrics_listen = "0.0.0.0:7602" in server.toml; on each tutor, "0.0.0.0:7652" in tutor.toml.
+# Prometheus settings for watching a Lectern cluster from another machine.
+#
+# 1. On the machine with the CA, create a certificate that can only read metrics:
+#      lectern-server certs collector --dir certs --name prometheus
+# 2. Copy ca.pem, collector-prometheus.pem and collector-prometheus.key to the folder of this file.
+# 3. Set metrics_listen = "0.0.0.0:7602" in each node's server.toml, and "0.0.0.0:7652" in each tutor.toml. Restart them.
+# 4. List the targets below by a name that is in their certificates.
+#
+# To check a node's health without Prometheus:
+#   grpcurl -cacert ca.pem n1.example.org:7600 grpc.health.v1.Health/Check
 
 rule_files:
   - lectern-alerts.yml
