@@ -11,7 +11,7 @@ use super::ReasonArg;
 pub enum IntervalArg {
     /// By the hour.
     Hour,
-    /// By the day (24 hours).
+    /// By the calendar day.
     Day,
 }
 
