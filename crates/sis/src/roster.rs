@@ -308,6 +308,8 @@ impl Roster {
 fn status(name: &str) -> Option<&'static str> {
     Some(match name {
         "" | "active" | "enrolled" | "registered" | "current" | "invited" | "pending" | "creation pending" => "active",
+        // Gradescope's grade files have the state of the work in this column.
+        "graded" | "ungraded" | "missing" => "active",
         "completed" | "complete" | "concluded" => "completed",
         "inactive" | "suspended" | "not current" => "inactive",
         "deleted" | "dropped" | "withdrawn" | "removed" | "cancelled" | "canceled" => "deleted",

@@ -101,6 +101,14 @@ fn a_class_list_with_a_title_enrols_the_people_it_describes() {
 }
 
 #[test]
+fn gradescopes_grades_of_one_assignment_are_a_class_list() {
+    let text = "First Name,Last Name,SID,Email,Total Score,Status\nGreta,Sand,901,g@example.org,88.0,Graded\n\
+                Hugo,Stein,902,h@example.org,,Missing\nIda,Berg,903,i@example.org,,Ungraded\n";
+    let roster = read_roster(&[file("scores.csv", text)], &[], NOW.parse().unwrap()).unwrap();
+    assert_eq!(rows(&roster), ["901", "902", "903"].map(|id| (id, "", None, "active")));
+}
+
+#[test]
 fn people_have_a_name_and_a_login_wherever_the_file_has_them() {
     let text = "user_id,login_id,sortable_name,short_name,email,status,password\n\
                 s1,ada,\"Lovelace, Ada\",,,active,secret\ns2,,,,bob@example.org,active,\ns3,eve,,,,active,\n";

@@ -223,11 +223,10 @@ impl Restore {
                 "ended_tokens": made.ended_tokens,
             })));
         }
-        let Made { manifest, cluster_id, node, ended_tokens } = made;
+        let Made { manifest, cluster_id, node, .. } = made;
         say(&format!(
-            "Restored {} to {}.\nIt is node {node} of the new cluster {cluster_id}. {ended_tokens} tokens ended, so \
-             everyone has to sign in again.\nStart it with `lectern-server run`. More nodes can join with empty data \
-             directories.",
+            "Restored {} to {}.\nIt is node {node} of the new cluster {cluster_id}. Everyone has to sign in again.\n\
+             Start it with `lectern-server run` and your server.toml. More nodes can join with empty data directories.",
             one_line(&manifest),
             self.data.display()
         ))

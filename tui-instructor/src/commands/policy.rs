@@ -94,8 +94,8 @@ fn show(policy: &v1::GradingPolicy, groups: &[v1::AssignmentGroup], session: &Se
     session.show(value, || {
         let mut lines = Vec::new();
         lines.push(match &*policy.levels {
-            [] => "Percentages have no names.".into(),
-            levels => format!("Names   {}", levels_in_words(levels)),
+            [] => "There is no grading scheme: grades are percentages.".into(),
+            levels => format!("Scheme  {}", levels_in_words(levels)),
         });
         lines.extend(costs(policy));
         for group in groups {

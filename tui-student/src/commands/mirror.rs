@@ -32,7 +32,7 @@ pub async fn run(args: MirrorArgs, session: &Session) -> Result<()> {
     let value = |(course, dir, files): &(CourseArg, std::path::PathBuf, Vec<(String, Became)>)| json!({"course": course.to_string(), "files": mirror_dir::to_json(dir, files)});
     session.show(json!({"courses": done.iter().map(value).collect::<Value>()}), || {
         let lines: Vec<String> = done.iter().map(|(_, dir, files)| mirror_dir::in_words(dir, files)).collect();
-        if lines.is_empty() { "You are not enrolled in any course yet.".into() } else { lines.join("\n") }
+        if lines.is_empty() { lectern_cli::course::NO_COURSES.into() } else { lines.join("\n") }
     })
 }
 

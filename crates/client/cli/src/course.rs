@@ -7,6 +7,9 @@ use crate::args::CourseArg;
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, input, json, pages, text};
 
+/// Shown instead of a person's courses.
+pub const NO_COURSES: &str = "You have no courses yet. A course appears here once its instructor publishes it.";
+
 /// Prints the courses of the account, or all courses, with the latest term first. `term` limits them to one term.
 pub async fn list(all: bool, term: String, session: &Session) -> Result<()> {
     let request = |page_token| v1::ListCoursesRequest {
@@ -33,7 +36,7 @@ pub async fn list(all: bool, term: String, session: &Session) -> Result<()> {
             ]
         });
         let columns = [keep("course"), spare("code"), cut("title"), spare("term"), keep("state"), keep("role")];
-        text::table(&columns, rows, "You are not enrolled in any course yet.")
+        text::table(&columns, rows, if all { "There are no courses." } else { NO_COURSES })
     })
 }
 

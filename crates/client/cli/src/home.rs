@@ -97,7 +97,7 @@ fn courses(home: &v1::GetHomeResponse) -> String {
         vec![course.slug.clone(), course.title.clone(), why]
     });
     let rows = rows.chain(closed);
-    text::table(&["course", "title", "new"], rows, "You are not enrolled in any course yet.")
+    text::table(&["course", "title", "new"], rows, crate::course::NO_COURSES)
 }
 
 fn grades(home: &v1::GetHomeResponse) -> String {

@@ -142,7 +142,7 @@ pub async fn ask(args: AskArgs, session: &Session) -> Result<()> {
         });
     }
     session.show(json!({"course": course, "number": number}), || {
-        format!("Sent to the course's staff as {course}/{number}.")
+        format!("Sent to the course's staff as {course}/{number}. To read the answer: thread show {course}/{number}")
     })
 }
 

@@ -49,7 +49,13 @@ impl<P: Program> App<P> {
         help.most.set(Some(most));
         canvas.more(below, help.offset.min(most) > 0, help.offset < most);
         let last = Rect { y: inner.bottom().saturating_sub(1), height: inner.height.min(1), ..inner };
-        canvas.line(last, Line::styled("j and k scroll. Keys in (brackets) are unavailable.", canvas.look.theme.dim));
+        canvas.line(
+            last,
+            Line::styled(
+                "j and k scroll. Keys in (brackets) in the bottom line are unavailable.",
+                canvas.look.theme.dim,
+            ),
+        );
     }
 
     fn help_lines(&self, room: usize, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
