@@ -18,6 +18,10 @@ const TICKS_PER_SECOND: f64 = 100.0;
 const SYNCS: usize = 200;
 /// Few enough that they are no load.
 const BETWEEN_SYNCS: Duration = Duration::from_millis(20);
+/// A disk is calm when no sync was slow for this long.
+const CALM_FOR: Duration = Duration::from_secs(3);
+const SLOW_SYNC: Duration = Duration::from_millis(10);
+const LONGEST_UNREST: Duration = Duration::from_secs(30);
 /// Enough to outlast caches of the disk's own.
 const SEQUENTIAL_MIB: usize = 256;
 
@@ -36,6 +40,25 @@ pub fn sync_latency(dir: &Path) -> io::Result<Figures> {
     figures.passed(began.elapsed(), &[]);
     fs::remove_file(dir.join("syncs"))?;
     Ok(figures)
+}
+
+/// Waits until syncs have been quick for a while. A disk goes on working after a large file was written or deleted, and a baseline
+/// taken meanwhile would flatter whatever is compared with it. A disk that is never calm is measured as it is.
+pub fn await_calm_disk(dir: &Path) -> io::Result<()> {
+    rustix::fs::sync();
+    let mut file = File::create(dir.join("syncs"))?;
+    let began = Instant::now();
+    let mut calm_since = began;
+    while calm_since.elapsed() < CALM_FOR && began.elapsed() < LONGEST_UNREST {
+        let before = Instant::now();
+        file.write_all(&[7; SYNCED_BYTES])?;
+        file.sync_data()?;
+        if before.elapsed() > SLOW_SYNC {
+            calm_since = Instant::now();
+        }
+        std::thread::sleep(BETWEEN_SYNCS);
+    }
+    fs::remove_file(dir.join("syncs"))
 }
 
 /// Syncs such a block again and again, beside what else the disk has to do: no system there is faster.

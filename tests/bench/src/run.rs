@@ -108,8 +108,8 @@ fn uploads(runtime: &Runtime, lectern: &mut Lectern, scratch: &Path, extent: Ext
     let (mut latencies, mut rates) = (Vec::new(), Vec::new());
     for turn in 0..extent.turns {
         // The disk's rate is taken beside the upload: it may change within a run.
+        let seen = upload::measure(lectern, runtime, scratch, extent.turn * 2, turn)?;
         let rate = machine::sequential_rate(scratch)?;
-        let seen = upload::measure(lectern, runtime, extent.turn * 2, turn)?;
         say(&load_line("upload_quiet", "lectern", &seen.quiet));
         say(&load_line("upload_meanwhile", "lectern", &seen.meanwhile));
         say(&format!(

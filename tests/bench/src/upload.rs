@@ -1,5 +1,6 @@
 //! A large file that is handed in while others go on with small writes.
 
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use tokio::runtime::Runtime;
@@ -29,10 +30,17 @@ pub struct Upload {
 
 /// Has a quiet time, then lets a student submit a file with the program that students use. Each turn has a file of its own.
 #[allow(clippy::cast_precision_loss, reason = "bytes of an upload are far below 2^52")]
-pub fn measure(lectern: &mut Lectern, runtime: &Runtime, quiet: Duration, turn: u32) -> Outcome<Upload> {
+pub fn measure(
+    lectern: &mut Lectern,
+    runtime: &Runtime,
+    scratch: &Path,
+    quiet: Duration,
+    turn: u32,
+) -> Outcome<Upload> {
     let leader = lectern.leader(runtime)?;
     let nodes = lectern.processes();
     let path = lectern.large_file(20_261 + u64::from(turn));
+    machine::await_calm_disk(scratch)?;
     let writers = callers(lectern, runtime, (&[leader], WRITERS, WRITERS))?;
     let in_quiet = async { tokio::time::sleep(quiet).await };
     let (quiet, ()) =
