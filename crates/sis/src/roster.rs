@@ -307,9 +307,9 @@ impl Roster {
 /// Returns the state of an enrolment, by the words of Canvas, Moodle and registrars, [folded](fold).
 fn status(name: &str) -> Option<&'static str> {
     Some(match name {
-        "" | "active" | "enrolled" | "registered" | "current" | "invited" | "pending" | "creation pending" => "active",
-        // Gradescope's grade files have the state of the work in this column.
-        "graded" | "ungraded" | "missing" => "active",
+        // The last three are Gradescope's, whose grade files have the state of the work in this column.
+        "" | "active" | "enrolled" | "registered" | "current" | "invited" | "pending" | "creation pending"
+        | "graded" | "ungraded" | "missing" => "active",
         "completed" | "complete" | "concluded" => "completed",
         "inactive" | "suspended" | "not current" => "inactive",
         "deleted" | "dropped" | "withdrawn" | "removed" | "cancelled" | "canceled" => "deleted",
