@@ -163,6 +163,8 @@ pub struct Limits {
     pub log_cap_mib: u64,
     /// MiB a second that snapshots to all peers together are read and sent with.
     pub snapshot_mib_per_second: u64,
+    /// MiB a second of files that the cluster accepts while this node leads.
+    pub upload_mib_per_second: u64,
     /// Days within which everything on the disk is read and checked once; 0 for never.
     pub scrub_days: f64,
     /// … at most with these MiB a second.
@@ -179,6 +181,18 @@ pub struct Limits {
     pub max_connections_per_address: Option<usize>,
 }
 
+/// Slow enough for a disk that others share.
+const UPLOAD_MIB_PER_SECOND: u64 = 16;
+
+impl Limits {
+    /// Returns how fast each database writes its files in the background. It must keep up, or all writes stall: one thread writes
+    /// every upload twice, for the log and for the state, and a snapshot once. Half as much again is left for everything else.
+    pub(crate) fn background_mib_per_second(&self) -> u64 {
+        let uploads = 2 * self.upload_mib_per_second.max(UPLOAD_MIB_PER_SECOND);
+        uploads.max(self.snapshot_mib_per_second) * 3 / 2
+    }
+}
+
 impl Default for Limits {
     fn default() -> Self {
         Self {
@@ -189,6 +203,7 @@ impl Default for Limits {
             log_keep_entries: None,
             log_cap_mib: 4_096,
             snapshot_mib_per_second: 32,
+            upload_mib_per_second: UPLOAD_MIB_PER_SECOND,
             scrub_days: 7.0,
             scrub_mib_per_second: 8,
             disk_reserve_mib: 1_024,
@@ -360,6 +375,14 @@ mod tests {
     use std::fs;
 
     use super::*;
+
+    #[test]
+    fn background_writes_keep_up_with_uploads_and_snapshots() {
+        let rate = |upload_mib_per_second, snapshot_mib_per_second| {
+            Limits { snapshot_mib_per_second, upload_mib_per_second, ..Limits::default() }.background_mib_per_second()
+        };
+        assert_eq!([rate(16, 32), rate(1, 1), rate(100, 32), rate(16, 400)], [48, 48, 300, 600]);
+    }
 
     #[test]
     fn a_copied_folder_names_its_own_data_and_certificates() {

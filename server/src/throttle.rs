@@ -21,14 +21,14 @@ impl Throttle {
 
     /// Waits until these bytes may pass. Blocks the thread.
     pub(crate) fn pass(&self, bytes: usize) {
-        let pause = self.pause(bytes, Instant::now());
+        let pause = self.charge(bytes, Instant::now());
         if !pause.is_zero() {
             std::thread::sleep(pause);
         }
     }
 
-    /// Returns how long these bytes have to wait from `now` on.
-    fn pause(&self, bytes: usize, now: Instant) -> Duration {
+    /// Counts these bytes, and returns how long they have to wait from `now` on.
+    pub(crate) fn charge(&self, bytes: usize, now: Instant) -> Duration {
         let takes = Duration::from_nanos(
             u64::try_from(bytes as u128 * 1_000_000_000 / u128::from(self.bytes_per_second)).unwrap_or(u64::MAX),
         );
@@ -47,9 +47,9 @@ mod tests {
     fn bytes_pass_at_the_rate_and_a_pause_is_made_up_for_only_a_little() {
         let throttle = Throttle::new(1);
         let start = Instant::now() + Duration::from_secs(1);
-        assert_eq!(throttle.pause(1 << 20, start), Duration::from_secs(1).saturating_sub(BURST));
-        assert_eq!(throttle.pause(1 << 19, start), Duration::from_millis(1_500).saturating_sub(BURST));
+        assert_eq!(throttle.charge(1 << 20, start), Duration::from_secs(1).saturating_sub(BURST));
+        assert_eq!(throttle.charge(1 << 19, start), Duration::from_millis(1_500).saturating_sub(BURST));
         let later = start + Duration::from_mins(1);
-        assert_eq!(throttle.pause(1 << 20, later), Duration::from_secs(1).saturating_sub(BURST));
+        assert_eq!(throttle.charge(1 << 20, later), Duration::from_secs(1).saturating_sub(BURST));
     }
 }

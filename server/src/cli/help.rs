@@ -164,6 +164,10 @@ Paths are relative to its folder.
                        node, in MiB [4096]
     snapshot_mib_per_second
                        speed of all snapshots together, in MiB per second [32]
+    upload_mib_per_second
+                       speed of all uploads together, in MiB per second. Nodes
+                       write to their disks in the background at three times
+                       that. Raise it on all nodes if their disks are fast [16]
     scrub_days         how many days to take for checking all data on the disk;
                        0 to turn the check off [7]
     scrub_mib_per_second
@@ -231,6 +235,7 @@ mod tests {
             "log_keep_entries",
             "log_cap_mib",
             "snapshot_mib_per_second",
+            "upload_mib_per_second",
             "scrub_days",
             "scrub_mib_per_second",
             "disk_reserve_mib",

@@ -1,20 +1,23 @@
-//! Pacing of file chunks while other commands are about.
+//! Pacing of file chunks, so that uploads delay nobody else.
 //!
-//! A chunk keeps the processors of all nodes busy for milliseconds, and a small command that wakes a thread then waits for each of
-//! them. So the next chunk pauses for as long as the last one took: half of the time there is room for others. An upload that is
-//! alone goes on without a pause.
+//! Chunks arrive no faster than `limits.upload_mib_per_second`, which leaves the database time to write them to its files.
+//!
+//! A chunk also keeps the processors of all nodes busy for milliseconds. So while other commands are being proposed, the next chunk
+//! waits at least as long as the last one took, and the processors are free half of the time.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-/// Other commands are about for so long after the last one.
-const ABOUT_MS: u64 = 250;
+use crate::throttle::Throttle;
+
+/// More commands are expected for this long after the last one.
+const BUSY_MS: u64 = 250;
 /// A longer time was not spent waiting for a processor.
 const LONGEST_PAUSE: Duration = Duration::from_millis(100);
 
 /// See the module.
-#[derive(Default)]
 pub(super) struct ChunkPace {
+    throttle: Throttle,
     /// When the last command without a chunk was proposed.
     other_at_ms: AtomicU64,
     /// How long the last chunk took, in microseconds.
@@ -22,6 +25,10 @@ pub(super) struct ChunkPace {
 }
 
 impl ChunkPace {
+    pub(super) fn new(mib_per_second: u64) -> Self {
+        Self { throttle: Throttle::new(mib_per_second), other_at_ms: AtomicU64::new(0), took_us: AtomicU64::new(0) }
+    }
+
     /// A command without a chunk is proposed, at this time of a clock that only goes forward.
     pub(super) fn other(&self, now_ms: u64) {
         self.other_at_ms.store(now_ms.max(1), Ordering::Relaxed);
@@ -32,10 +39,18 @@ impl ChunkPace {
         self.took_us.store(u64::try_from(took.as_micros()).unwrap_or(u64::MAX), Ordering::Relaxed);
     }
 
-    /// Returns how long the next chunk waits.
-    pub(super) fn pause(&self, now_ms: u64) -> Duration {
+    /// Waits until a chunk of this size may be proposed. It counts only after the wait, so callers who give up delay nobody.
+    pub(super) async fn wait(&self, bytes: usize, now_ms: u64) {
+        let pause = self.throttle.charge(0, Instant::now()).max(self.pause_for_others(now_ms));
+        if !pause.is_zero() {
+            tokio::time::sleep(pause).await;
+        }
+        self.throttle.charge(bytes, Instant::now());
+    }
+
+    fn pause_for_others(&self, now_ms: u64) -> Duration {
         let other_at_ms = self.other_at_ms.load(Ordering::Relaxed);
-        let is_alone = other_at_ms == 0 || now_ms.saturating_sub(other_at_ms) > ABOUT_MS;
+        let is_alone = other_at_ms == 0 || now_ms.saturating_sub(other_at_ms) > BUSY_MS;
         let took = Duration::from_micros(self.took_us.load(Ordering::Relaxed));
         if is_alone { Duration::ZERO } else { took.min(LONGEST_PAUSE) }
     }
@@ -43,18 +58,32 @@ impl ChunkPace {
 
 #[cfg(test)]
 mod tests {
+    use std::pin::pin;
+    use std::task::{Context, Waker};
+
     use super::*;
 
     #[test]
-    fn chunks_pause_only_while_other_commands_are_about_and_never_for_long() {
-        let pace = ChunkPace::default();
+    fn chunks_leave_the_processors_only_to_recent_commands_and_never_for_long() {
+        let pace = ChunkPace::new(16);
         pace.took(Duration::from_millis(7));
-        assert_eq!(pace.pause(0), Duration::ZERO, "there was no other command");
+        assert_eq!(pace.pause_for_others(0), Duration::ZERO, "there was no other command");
         pace.other(1_000);
-        assert_eq!(pace.pause(1_000), Duration::from_millis(7));
-        assert_eq!(pace.pause(1_000 + ABOUT_MS), Duration::from_millis(7));
-        assert_eq!(pace.pause(1_001 + ABOUT_MS), Duration::ZERO);
+        assert_eq!(pace.pause_for_others(1_000), Duration::from_millis(7));
+        assert_eq!(pace.pause_for_others(1_000 + BUSY_MS), Duration::from_millis(7));
+        assert_eq!(pace.pause_for_others(1_001 + BUSY_MS), Duration::ZERO);
         pace.took(Duration::from_secs(9));
-        assert_eq!(pace.pause(1_000), LONGEST_PAUSE);
+        assert_eq!(pace.pause_for_others(1_000), LONGEST_PAUSE);
+    }
+
+    #[tokio::test]
+    async fn a_chunk_waits_for_those_before_it_but_not_for_abandoned_ones() {
+        const AN_HOUR_OF_BYTES: usize = 3_600 << 20;
+        let pace = ChunkPace::new(1);
+        let passes_at_once =
+            || pin!(pace.wait(AN_HOUR_OF_BYTES, 0)).poll(&mut Context::from_waker(Waker::noop())).is_ready();
+        assert!(passes_at_once());
+        assert!(!passes_at_once() && !passes_at_once());
+        assert!(pace.throttle.charge(0, Instant::now()) <= Duration::from_hours(1));
     }
 }

@@ -347,15 +347,12 @@ impl Node {
 
     /// Room for a chunk. It is given back when the chunk's proposal has ended, whether its caller still waits or not.
     async fn chunk_room(&self, size: usize) -> Result<OwnedSemaphorePermit, NodeError> {
-        let size = u32::try_from(size.min(CHUNK_BYTES_IN_FLIGHT)).expect("the limit fits in 32 bits");
+        let permits = u32::try_from(size.min(CHUNK_BYTES_IN_FLIGHT)).expect("the limit fits in 32 bits");
         let shared = &self.shared;
-        let room = shared.chunk_room.clone().acquire_many_owned(size);
+        let room = shared.chunk_room.clone().acquire_many_owned(permits);
         match tokio::time::timeout(PROPOSAL_DEADLINE, room).await {
             Ok(Ok(room)) => {
-                let pause = shared.chunk_pace.pause(shared.clock.monotonic_ms());
-                if !pause.is_zero() {
-                    tokio::time::sleep(pause).await;
-                }
+                shared.chunk_pace.wait(size, shared.clock.monotonic_ms()).await;
                 Ok(room)
             }
             Ok(Err(_)) => Err(NodeError::Stopping),

@@ -180,7 +180,7 @@ fn open(config: &Config) -> Result<Opened, StartError> {
     }
     let open_files = Descriptors::claim().map_err(io::Error::other)?.per_database;
     let caches = Caches::new(config.limits.cache_mib << 20, config.limits.write_buffer_mib << 20);
-    let caches = caches.with_open_files(open_files);
+    let caches = caches.with_open_files(open_files).with_write_rate(config.limits.background_mib_per_second());
     let NodeDisk { data, log, identity } = NodeDisk::open(&config.data_dir, &caches)?;
     let identity = identity.ok_or(OpenError::NotFounded).map_err(DiskProblem::from)?;
     if let Ok(why) = fs::read_to_string(data.strayed()) {
@@ -189,16 +189,7 @@ fn open(config: &Config) -> Result<Opened, StartError> {
     let cluster_identity = ClusterIdentity::load(&data)?;
     cluster_identity::write_operator_key(&data, &cluster_identity.keys()).map_err(DiskProblem::from)?;
     let (state, meta, members) = open_state(&data, &log, &caches)?;
-    merge_when_idle();
     Ok(Opened { data: Arc::new(data), caches, log, identity, cluster_identity, state: Arc::new(state), meta, members })
-}
-
-/// Has RocksDB merge its files while the processors have nothing else to do. It runs the mergers of all databases in the same
-/// threads. Those that write new files keep their priority, because commands wait for them.
-fn merge_when_idle() {
-    if let Err(problem) = lectern_kernel::run_when_idle("rocksdb:low") {
-        tracing::debug!(%problem, "merging files in the background has the priority of everything else");
-    }
 }
 
 /// Opens the state that the log names and deletes all others; one that is new begins as the cluster was founded.
@@ -260,7 +251,7 @@ fn share(config: &Config, opened: &Opened, tls: Option<Tls>) -> io::Result<Arc<S
         stopped: AtomicBool::new(false),
         command_room: Arc::new(Semaphore::new(COMMAND_BYTES_IN_FLIGHT)),
         chunk_room: Arc::new(Semaphore::new(CHUNK_BYTES_IN_FLIGHT)),
-        chunk_pace: ChunkPace::default(),
+        chunk_pace: ChunkPace::new(config.limits.upload_mib_per_second),
         members: watch::Sender::new(Arc::new(opened.members.clone())),
         snapshot_throttle: Throttle::new(config.limits.snapshot_mib_per_second),
         keys: opened.cluster_identity.keys(),

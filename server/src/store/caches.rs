@@ -10,6 +10,13 @@ use crate::descriptors::FILES_LOOKED_AT;
 const MERGED_TOGETHER: i32 = 8;
 /// Bytes from which a value goes to a blob file, where a column family has them.
 const LARGE_VALUE: u64 = 4096;
+/// Background writes reach the disk in pieces of this size, each after the one before. A sync of the log waits for what is
+/// on its way.
+const PIECE_BYTES: u64 = 256 << 10;
+/// How often the rate limiter lets more bytes pass: about a piece each time.
+const REFILL_MICROSECONDS: i64 = 5_000;
+/// Compactions go before flushes once in so many times; RocksDB's default.
+const FAIRNESS: i32 = 10;
 
 /// One block cache for the log and every state instance. Write buffers are charged to it, so its size limits both.
 /// Indexes and filters of tables are cached as blocks. Blobs are cached by the system alone: a chunk is read once per
@@ -19,6 +26,7 @@ pub struct Caches {
     blocks: Cache,
     write_buffers: WriteBufferManager,
     open_files: i32,
+    write_bytes_per_second: Option<i64>,
 }
 
 impl Caches {
@@ -27,7 +35,7 @@ impl Caches {
         let blocks = Cache::new_lru_cache(cache_bytes);
         let write_buffers =
             WriteBufferManager::new_write_buffer_manager_with_cache(write_buffer_bytes, false, blocks.clone());
-        Self { blocks, write_buffers, open_files: 512 }
+        Self { blocks, write_buffers, open_files: 512, write_bytes_per_second: None }
     }
 
     /// With at most so many files of each database open.
@@ -36,15 +44,27 @@ impl Caches {
         Self { open_files, ..self }
     }
 
+    /// With flushes and compactions of each database limited to this rate. At full speed they fill the disk's queue, and syncs of
+    /// the log take ten times as long.
+    #[must_use]
+    pub fn with_write_rate(self, mib_per_second: u64) -> Self {
+        Self { write_bytes_per_second: i64::try_from(mib_per_second.saturating_mul(1 << 20)).ok(), ..self }
+    }
+
     /// Options of a database: shared memory, few background jobs, bounded info logs.
     pub(super) fn database_options(&self) -> Options {
-        let mut options = Options::default();
+        // The binding has no method for this option.
+        let strict = Options::default().get_options_from_string("strict_bytes_per_sync=true");
+        let mut options = strict.expect("RocksDB has this option");
         options.set_write_buffer_manager(&self.write_buffers);
         options.set_max_background_jobs(2);
         options.set_keep_log_file_num(2);
         options.set_max_log_file_size(4 << 20);
-        // Background writes reach the disk bit by bit. Otherwise a sync of the log would wait for all of them.
-        options.set_bytes_per_sync(1 << 20);
+        options.set_bytes_per_sync(PIECE_BYTES);
+        options.set_writable_file_max_buffer_size(PIECE_BYTES);
+        if let Some(rate) = self.write_bytes_per_second {
+            options.set_ratelimiter(rate, REFILL_MICROSECONDS, FAIRNESS);
+        }
         options.set_wal_bytes_per_sync(1 << 20);
         options.set_max_open_files(self.open_files);
         options
@@ -139,6 +159,16 @@ mod tests {
     use crate::store::{AppliedMeta, LogDb, StateDb, StateWrite};
 
     const MIB: usize = 1 << 20;
+
+    #[test]
+    fn the_database_takes_the_options_for_even_writes() {
+        let temp = tempfile::tempdir().unwrap();
+        let _log = LogDb::open(temp.path(), &Caches::new(8 * MIB, 8 * MIB).with_write_rate(48)).unwrap();
+        let said = std::fs::read_to_string(temp.path().join("LOG")).unwrap();
+        for option in ["strict_bytes_per_sync: 1", "bytes_per_sync: 262144", "rate_limiter: 0x"] {
+            assert!(said.contains(&format!("Options.{option}")), "{option}: {said}");
+        }
+    }
 
     #[test]
     fn log_and_state_together_stay_within_one_budget_however_much_is_written_and_read() {
