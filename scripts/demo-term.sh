@@ -14,10 +14,10 @@ step() {
 staff() { step "$1" as instructor "$BIN/lectern-instructor" "${@:2}"; }
 student() { step "$1" as student "$BIN/lectern-student" "${@:2}"; }
 
-# Automatic tests, and work that passes one of them.
+# Automatic tests, and work that passes one of them. Without --json, `submit` would wait at a terminal for the result.
 check_programs() {
   staff tests checker set "$COURSE/hw1" "$FILES/hw1-tests" --public "$FILES/hw1-tests" &&
-    student tested submit "$COURSE/hw1" "$FILES/minutes.py"
+    student tested submit "$COURSE/hw1" "$FILES/minutes.py" --json
 }
 
 staff_prepare() {

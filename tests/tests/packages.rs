@@ -71,6 +71,9 @@ impl Visitor {
 
     /// Starts the demo, hands work in as its student, grades it as its instructor, and stops the demo.
     fn try_the_main_story(&self) {
+        let at_a_terminal = self.run("TERM=xterm script -qec 'lectern-demo --no-tui' /dev/null").ok().stdout;
+        assert!(at_a_terminal.contains("Three nodes are running"), "{at_a_terminal}");
+        assert!(!at_a_terminal.contains("Automatic tests"), "the demo waits for a result: {at_a_terminal}");
         let last = self.run("lectern-demo --no-tui --json").ok().stdout;
         let demo: Value = serde_json::from_str(last.lines().last().unwrap_or_default()).expect("one JSON object");
         let nodes: Vec<&str> = demo["nodes"].as_array().expect("nodes").iter().filter_map(Value::as_str).collect();
