@@ -186,10 +186,9 @@ const UPLOAD_MIB_PER_SECOND: u64 = 16;
 
 impl Limits {
     /// Returns how fast each database writes its files in the background. It must keep up, or all writes stall: one thread writes
-    /// every upload twice, for the log and for the state, and a snapshot once. Half as much again is left for everything else.
+    /// every upload twice, for the log and for the state. Half as much again is left for everything else.
     pub(crate) fn background_mib_per_second(&self) -> u64 {
-        let uploads = 2 * self.upload_mib_per_second.max(UPLOAD_MIB_PER_SECOND);
-        uploads.max(self.snapshot_mib_per_second) * 3 / 2
+        3 * self.upload_mib_per_second.max(UPLOAD_MIB_PER_SECOND)
     }
 }
 
@@ -377,11 +376,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn background_writes_keep_up_with_uploads_and_snapshots() {
-        let rate = |upload_mib_per_second, snapshot_mib_per_second| {
-            Limits { snapshot_mib_per_second, upload_mib_per_second, ..Limits::default() }.background_mib_per_second()
-        };
-        assert_eq!([rate(16, 32), rate(1, 1), rate(100, 32), rate(16, 400)], [48, 48, 300, 600]);
+    fn background_writes_speed_up_with_uploads_but_never_slow_down() {
+        let rate =
+            |upload_mib_per_second| Limits { upload_mib_per_second, ..Limits::default() }.background_mib_per_second();
+        assert_eq!([1, 16, 100].map(rate), [48, 48, 300]);
     }
 
     #[test]

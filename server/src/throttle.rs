@@ -19,6 +19,10 @@ impl Throttle {
         Self { bytes_per_second, used: Mutex::new(Instant::now()) }
     }
 
+    pub(crate) fn bytes_per_second(&self) -> u64 {
+        self.bytes_per_second
+    }
+
     /// Waits until these bytes may pass. Blocks the thread.
     pub(crate) fn pass(&self, bytes: usize) {
         let pause = self.charge(bytes, Instant::now());

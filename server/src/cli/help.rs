@@ -167,7 +167,8 @@ Paths are relative to its folder.
     upload_mib_per_second
                        speed of all uploads together, in MiB per second. Nodes
                        write to their disks in the background at three times
-                       that. Raise it on all nodes if their disks are fast [16]
+                       that, 48 at least. Raise it on all nodes if their disks
+                       are fast [16]
     scrub_days         how many days to take for checking all data on the disk;
                        0 to turn the check off [7]
     scrub_mib_per_second

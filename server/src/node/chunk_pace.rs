@@ -29,6 +29,11 @@ impl ChunkPace {
         Self { throttle: Throttle::new(mib_per_second), other_at_ms: AtomicU64::new(0), took_us: AtomicU64::new(0) }
     }
 
+    /// Returns how many whole chunks pass in a second.
+    pub(super) fn chunks_per_second(&self) -> usize {
+        usize::try_from(self.throttle.bytes_per_second()).unwrap_or(usize::MAX) / lectern_proto::CHUNK_BYTES
+    }
+
     /// A command without a chunk is proposed, at this time of a clock that only goes forward.
     pub(super) fn other(&self, now_ms: u64) {
         self.other_at_ms.store(now_ms.max(1), Ordering::Relaxed);
@@ -66,6 +71,7 @@ mod tests {
     #[test]
     fn chunks_leave_the_processors_only_to_recent_commands_and_never_for_long() {
         let pace = ChunkPace::new(16);
+        assert_eq!(pace.chunks_per_second(), 64);
         pace.took(Duration::from_millis(7));
         assert_eq!(pace.pause_for_others(0), Duration::ZERO, "there was no other command");
         pace.other(1_000);

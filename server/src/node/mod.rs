@@ -428,6 +428,11 @@ impl Node {
         Ok(confirmed)
     }
 
+    /// Returns how many whole chunks of files this node accepts in a second.
+    pub(crate) fn chunks_per_second(&self) -> usize {
+        self.shared.chunk_pace.chunks_per_second()
+    }
+
     /// Returns who leads, where known.
     pub fn leader(&self) -> Option<Contact> {
         self.shared.board.leader()

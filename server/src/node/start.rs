@@ -180,7 +180,8 @@ fn open(config: &Config) -> Result<Opened, StartError> {
     }
     let open_files = Descriptors::claim().map_err(io::Error::other)?.per_database;
     let caches = Caches::new(config.limits.cache_mib << 20, config.limits.write_buffer_mib << 20);
-    let caches = caches.with_open_files(open_files).with_write_rate(config.limits.background_mib_per_second());
+    let caches = caches.with_open_files(open_files);
+    let caches = caches.with_write_limit(config.limits.background_mib_per_second(), &config.data_dir);
     let NodeDisk { data, log, identity } = NodeDisk::open(&config.data_dir, &caches)?;
     let identity = identity.ok_or(OpenError::NotFounded).map_err(DiskProblem::from)?;
     if let Ok(why) = fs::read_to_string(data.strayed()) {

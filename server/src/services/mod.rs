@@ -108,6 +108,7 @@ use token_last_used::TokensLastUsed;
 
 /// Chunks proposed at once: 2 MiB, so that small commands are not queued behind files.
 const CHUNKS_AT_ONCE: usize = 8;
+/// No more are queued than pass in a second: after two, a client takes the leader for lost. The others are told to try again.
 const CHUNKS_QUEUED: usize = 256;
 /// KiB of changes of one account that are under way: two of the largest, or some thirty chunks.
 const CHANGES_PER_ACCOUNT: usize = 8 << 10;
@@ -191,6 +192,7 @@ impl Api {
         let passwords = Passwords::new()?;
         let authenticator = Box::new(ByPassword { node: node.clone(), passwords: passwords.clone() });
         let forwarding_key = ForwardingKey::new(node.keys().forwarding_key());
+        let chunks_queued = CHUNKS_QUEUED.min(node.chunks_per_second());
         Ok(Self(Arc::new(Inner {
             forwarding_key,
             operators: node.keys().operators(),
@@ -209,7 +211,7 @@ impl Api {
             finder,
             own_requests: KeyedQuota::new("KiB of your requests", REQUESTS_PER_ACCOUNT).within(REQUESTS),
             own_changes: KeyedQuota::new("KiB of your changes", CHANGES_PER_ACCOUNT),
-            chunks: ConcurrencyLimit::new("uploads", CHUNKS_AT_ONCE, CHUNKS_QUEUED),
+            chunks: ConcurrencyLimit::new("uploads", CHUNKS_AT_ONCE, chunks_queued),
             searches: ConcurrencyLimit::new("searches", SEARCHES_AT_ONCE, SEARCHES_QUEUED),
             downloads: ConcurrencyLimit::new("downloads", DOWNLOADS_AT_ONCE, DOWNLOADS_QUEUED),
             own_downloads: KeyedQuota::new("of your downloads", DOWNLOADS_PER_ACCOUNT),

@@ -1,5 +1,7 @@
 //! Memory shared by the node's RocksDB instances.
 
+use std::path::Path;
+
 use rocksdb::{BlockBasedOptions, Cache, DBCompressionType, InfoLogger, LogLevel, Options, WriteBufferManager};
 
 use super::blob_files::BLOB_FILE_BYTES;
@@ -10,8 +12,7 @@ use crate::descriptors::FILES_LOOKED_AT;
 const MERGED_TOGETHER: i32 = 8;
 /// Bytes from which a value goes to a blob file, where a column family has them.
 const LARGE_VALUE: u64 = 4096;
-/// Background writes reach the disk in pieces of this size, each after the one before. A sync of the log waits for what is
-/// on its way.
+/// Background writes reach the disk in pieces of this size. A sync of the log waits for what is on its way.
 const PIECE_BYTES: u64 = 256 << 10;
 /// How often the rate limiter lets more bytes pass: about a piece each time.
 const REFILL_MICROSECONDS: i64 = 5_000;
@@ -26,7 +27,15 @@ pub struct Caches {
     blocks: Cache,
     write_buffers: WriteBufferManager,
     open_files: i32,
-    write_bytes_per_second: Option<i64>,
+    write_limit: Option<WriteLimit>,
+}
+
+/// How flushes and compactions are slowed down.
+#[derive(Clone, Copy)]
+struct WriteLimit {
+    bytes_per_second: i64,
+    /// Each piece waits until the one before is on the disk.
+    is_strict: bool,
 }
 
 impl Caches {
@@ -35,7 +44,7 @@ impl Caches {
         let blocks = Cache::new_lru_cache(cache_bytes);
         let write_buffers =
             WriteBufferManager::new_write_buffer_manager_with_cache(write_buffer_bytes, false, blocks.clone());
-        Self { blocks, write_buffers, open_files: 512, write_bytes_per_second: None }
+        Self { blocks, write_buffers, open_files: 512, write_limit: None }
     }
 
     /// With at most so many files of each database open.
@@ -47,24 +56,31 @@ impl Caches {
     /// With flushes and compactions of each database limited to this rate. At full speed they fill the disk's queue, and syncs of
     /// the log take ten times as long.
     #[must_use]
-    pub fn with_write_rate(self, mib_per_second: u64) -> Self {
-        Self { write_bytes_per_second: i64::try_from(mib_per_second.saturating_mul(1 << 20)).ok(), ..self }
+    pub fn with_write_limit(self, mib_per_second: u64, data_dir: &Path) -> Self {
+        let bytes_per_second = i64::try_from(mib_per_second.saturating_mul(1 << 20)).unwrap_or(i64::MAX);
+        Self { write_limit: Some(WriteLimit { bytes_per_second, is_strict: can_sync_ranges(data_dir) }), ..self }
+    }
+
+    /// The same memory, for a database whose writes something else limits.
+    pub(super) fn without_write_limit(&self) -> Self {
+        Self { write_limit: None, ..self.clone() }
     }
 
     /// Options of a database: shared memory, few background jobs, bounded info logs.
     pub(super) fn database_options(&self) -> Options {
-        // The binding has no method for this option.
-        let strict = Options::default().get_options_from_string("strict_bytes_per_sync=true");
-        let mut options = strict.expect("RocksDB has this option");
+        let mut options = Options::default();
+        if let Some(limit) = self.write_limit {
+            // The binding has no method for this option.
+            let strict = format!("strict_bytes_per_sync={}", limit.is_strict);
+            options = options.get_options_from_string(strict).expect("RocksDB has this option");
+            options.set_ratelimiter(limit.bytes_per_second, REFILL_MICROSECONDS, FAIRNESS);
+        }
         options.set_write_buffer_manager(&self.write_buffers);
         options.set_max_background_jobs(2);
         options.set_keep_log_file_num(2);
         options.set_max_log_file_size(4 << 20);
         options.set_bytes_per_sync(PIECE_BYTES);
         options.set_writable_file_max_buffer_size(PIECE_BYTES);
-        if let Some(rate) = self.write_bytes_per_second {
-            options.set_ratelimiter(rate, REFILL_MICROSECONDS, FAIRNESS);
-        }
         options.set_wal_bytes_per_sync(1 << 20);
         options.set_max_open_files(self.open_files);
         options
@@ -137,6 +153,18 @@ impl Caches {
     }
 }
 
+/// Tells whether RocksDB uses `sync_file_range` there. Elsewhere it would sync the whole file after each piece.
+#[cfg(target_os = "linux")]
+fn can_sync_ranges(dir: &Path) -> bool {
+    const ZFS: rustix::fs::FsWord = 0x2fc1_2fc1;
+    rustix::fs::statfs(dir).is_ok_and(|file_system| file_system.f_type != ZFS)
+}
+
+#[cfg(not(target_os = "linux"))]
+fn can_sync_ranges(_dir: &Path) -> bool {
+    false
+}
+
 fn column_options(blocks: &BlockBasedOptions) -> Options {
     let mut options = Options::default();
     options.set_block_based_table_factory(blocks);
@@ -161,13 +189,17 @@ mod tests {
     const MIB: usize = 1 << 20;
 
     #[test]
-    fn the_database_takes_the_options_for_even_writes() {
+    fn a_database_has_a_rate_limiter_unless_the_limit_was_lifted() {
         let temp = tempfile::tempdir().unwrap();
-        let _log = LogDb::open(temp.path(), &Caches::new(8 * MIB, 8 * MIB).with_write_rate(48)).unwrap();
-        let said = std::fs::read_to_string(temp.path().join("LOG")).unwrap();
-        for option in ["strict_bytes_per_sync: 1", "bytes_per_sync: 262144", "rate_limiter: 0x"] {
-            assert!(said.contains(&format!("Options.{option}")), "{option}: {said}");
-        }
+        let limited = Caches::new(8 * MIB, 8 * MIB).with_write_limit(48, temp.path());
+        let options = |name: &str, caches: &Caches| {
+            let _log = LogDb::open(&temp.path().join(name), caches).unwrap();
+            std::fs::read_to_string(temp.path().join(name).join("LOG")).unwrap()
+        };
+        let (slow, fast) = (options("slow", &limited), options("fast", &limited.without_write_limit()));
+        let strict = format!("Options.strict_bytes_per_sync: {}", u8::from(can_sync_ranges(temp.path())));
+        assert!(slow.contains("Options.rate_limiter: 0x") && slow.contains(&strict), "{slow}");
+        assert!(fast.contains("Options.strict_bytes_per_sync: 0"), "{fast}");
     }
 
     #[test]

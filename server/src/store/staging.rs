@@ -91,7 +91,8 @@ impl Staging {
     }
 
     fn reopen(path: &Path, caches: &Caches, work: Arc<AtomicU64>) -> Result<Self, StoreProblem> {
-        let mut options = caches.database_options();
+        // The sender limits a snapshot's speed, and waits for each flush here.
+        let mut options = caches.without_write_limit().database_options();
         options.create_missing_column_families(true);
         options.set_atomic_flush(true);
         let own = [WANTED, STAGED].map(|name| ColumnFamilyDescriptor::new(name, caches.table_options()));
