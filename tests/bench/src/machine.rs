@@ -21,21 +21,24 @@ const BETWEEN_SYNCS: Duration = Duration::from_millis(20);
 /// A disk is calm when no sync was slow for this long.
 const CALM_FOR: Duration = Duration::from_secs(3);
 const SLOW_SYNC: Duration = Duration::from_millis(10);
-const LONGEST_UNREST: Duration = Duration::from_secs(30);
+const MAX_WAIT_FOR_CALM: Duration = Duration::from_secs(30);
 /// Enough to outlast caches of the disk's own.
 const SEQUENTIAL_MIB: usize = 256;
+
+fn timed_sync(file: &mut File) -> io::Result<Duration> {
+    let began = Instant::now();
+    file.write_all(&[7; SYNCED_BYTES])?;
+    file.sync_data()?;
+    Ok(began.elapsed())
+}
 
 /// Returns how long the disk takes to append 4 KiB and make them durable.
 pub fn sync_latency(dir: &Path) -> io::Result<Figures> {
     let mut file = File::create(dir.join("syncs"))?;
-    let block = [7; SYNCED_BYTES];
     let mut figures = Figures::default();
     let began = Instant::now();
     for _ in 0..SYNCS {
-        let before = Instant::now();
-        file.write_all(&block)?;
-        file.sync_data()?;
-        figures.answered(before.elapsed());
+        figures.answered(timed_sync(&mut file)?);
     }
     figures.passed(began.elapsed(), &[]);
     fs::remove_file(dir.join("syncs"))?;
@@ -49,11 +52,8 @@ pub fn await_calm_disk(dir: &Path) -> io::Result<()> {
     let mut file = File::create(dir.join("syncs"))?;
     let began = Instant::now();
     let mut calm_since = began;
-    while calm_since.elapsed() < CALM_FOR && began.elapsed() < LONGEST_UNREST {
-        let before = Instant::now();
-        file.write_all(&[7; SYNCED_BYTES])?;
-        file.sync_data()?;
-        if before.elapsed() > SLOW_SYNC {
+    while calm_since.elapsed() < CALM_FOR && began.elapsed() < MAX_WAIT_FOR_CALM {
+        if timed_sync(&mut file)? > SLOW_SYNC {
             calm_since = Instant::now();
         }
         std::thread::sleep(BETWEEN_SYNCS);
@@ -89,10 +89,7 @@ fn sync_until(over: &AtomicBool, path: &Path) -> io::Result<Figures> {
     let mut file = File::create(path)?;
     let mut figures = Figures::default();
     while !over.load(Ordering::Relaxed) {
-        let before = Instant::now();
-        file.write_all(&[7; SYNCED_BYTES])?;
-        file.sync_data()?;
-        figures.answered(before.elapsed());
+        figures.answered(timed_sync(&mut file)?);
         std::thread::sleep(BETWEEN_SYNCS);
     }
     fs::remove_file(path)?;

@@ -107,8 +107,8 @@ pub fn all(runtime: &Runtime, etcd: Option<&Path>, extent: Extent) -> Outcome<Ve
 fn uploads(runtime: &Runtime, lectern: &mut Lectern, scratch: &Path, extent: Extent) -> Outcome<Vec<Comparison>> {
     let (mut latencies, mut rates) = (Vec::new(), Vec::new());
     for turn in 0..extent.turns {
-        // The disk's rate is taken beside the upload: it may change within a run.
         let seen = upload::measure(lectern, runtime, scratch, extent.turn * 2, turn)?;
+        // The disk's rate is taken beside the upload: it may change within a run.
         let rate = machine::sequential_rate(scratch)?;
         say(&load_line("upload_quiet", "lectern", &seen.quiet));
         say(&load_line("upload_meanwhile", "lectern", &seen.meanwhile));
