@@ -10,8 +10,8 @@ use std::time::{Duration, Instant};
 
 use crate::throttle::Throttle;
 
-/// More commands are expected for this long after the last one.
-const BUSY_MS: u64 = 250;
+/// Chunks make room for other commands for this long after the last one.
+const RECENT_MS: u64 = 250;
 /// A longer time was not spent waiting for a processor.
 const LONGEST_PAUSE: Duration = Duration::from_millis(100);
 
@@ -55,7 +55,7 @@ impl ChunkPace {
 
     fn pause_for_others(&self, now_ms: u64) -> Duration {
         let other_at_ms = self.other_at_ms.load(Ordering::Relaxed);
-        let is_alone = other_at_ms == 0 || now_ms.saturating_sub(other_at_ms) > BUSY_MS;
+        let is_alone = other_at_ms == 0 || now_ms.saturating_sub(other_at_ms) > RECENT_MS;
         let took = Duration::from_micros(self.took_us.load(Ordering::Relaxed));
         if is_alone { Duration::ZERO } else { took.min(LONGEST_PAUSE) }
     }
@@ -76,8 +76,8 @@ mod tests {
         assert_eq!(pace.pause_for_others(0), Duration::ZERO, "there was no other command");
         pace.other(1_000);
         assert_eq!(pace.pause_for_others(1_000), Duration::from_millis(7));
-        assert_eq!(pace.pause_for_others(1_000 + BUSY_MS), Duration::from_millis(7));
-        assert_eq!(pace.pause_for_others(1_001 + BUSY_MS), Duration::ZERO);
+        assert_eq!(pace.pause_for_others(1_000 + RECENT_MS), Duration::from_millis(7));
+        assert_eq!(pace.pause_for_others(1_001 + RECENT_MS), Duration::ZERO);
         pace.took(Duration::from_secs(9));
         assert_eq!(pace.pause_for_others(1_000), LONGEST_PAUSE);
     }

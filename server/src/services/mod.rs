@@ -108,8 +108,7 @@ use token_last_used::TokensLastUsed;
 
 /// Chunks proposed at once: 2 MiB, so that small commands are not queued behind files.
 const CHUNKS_AT_ONCE: usize = 8;
-/// No more are queued than pass in a second: after two, a client takes the leader for lost. The others are told to try again.
-const CHUNKS_QUEUED: usize = 256;
+const MAX_CHUNKS_QUEUED: usize = 256;
 /// KiB of changes of one account that are under way: two of the largest, or some thirty chunks.
 const CHANGES_PER_ACCOUNT: usize = 8 << 10;
 /// KiB of large requests that are read or answered: those of one account, and of all.
@@ -192,7 +191,8 @@ impl Api {
         let passwords = Passwords::new()?;
         let authenticator = Box::new(ByPassword { node: node.clone(), passwords: passwords.clone() });
         let forwarding_key = ForwardingKey::new(node.keys().forwarding_key());
-        let chunks_queued = CHUNKS_QUEUED.min(node.chunks_per_second());
+        // A second of chunks at most: a client that waits for two assumes that the leader has failed.
+        let chunks_queued = MAX_CHUNKS_QUEUED.min(node.chunks_per_second());
         Ok(Self(Arc::new(Inner {
             forwarding_key,
             operators: node.keys().operators(),

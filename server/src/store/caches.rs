@@ -5,6 +5,7 @@ use std::path::Path;
 use rocksdb::{BlockBasedOptions, Cache, DBCompressionType, InfoLogger, LogLevel, Options, WriteBufferManager};
 
 use super::blob_files::BLOB_FILE_BYTES;
+use super::write_limit::WriteLimit;
 use crate::descriptors::FILES_LOOKED_AT;
 
 /// Files of new records that are merged into the older ones at once. Each merger writes the whole next level again, ten
@@ -13,11 +14,7 @@ const MERGED_TOGETHER: i32 = 8;
 /// Bytes from which a value goes to a blob file, where a column family has them.
 const LARGE_VALUE: u64 = 4096;
 /// Background writes reach the disk in pieces of this size. A sync of the log waits for what is on its way.
-const PIECE_BYTES: u64 = 256 << 10;
-/// How often the rate limiter lets more bytes pass: about a piece each time.
-const REFILL_MICROSECONDS: i64 = 5_000;
-/// Compactions go before flushes once in so many times; RocksDB's default.
-const FAIRNESS: i32 = 10;
+const BYTES_PER_SYNC: u64 = 256 << 10;
 
 /// One block cache for the log and every state instance. Write buffers are charged to it, so its size limits both.
 /// Indexes and filters of tables are cached as blocks. Blobs are cached by the system alone: a chunk is read once per
@@ -28,14 +25,6 @@ pub struct Caches {
     write_buffers: WriteBufferManager,
     open_files: i32,
     write_limit: Option<WriteLimit>,
-}
-
-/// How flushes and compactions are slowed down.
-#[derive(Clone, Copy)]
-struct WriteLimit {
-    bytes_per_second: i64,
-    /// Each piece waits until the one before is on the disk.
-    is_strict: bool,
 }
 
 impl Caches {
@@ -53,12 +42,10 @@ impl Caches {
         Self { open_files, ..self }
     }
 
-    /// With flushes and compactions of each database limited to this rate. At full speed they fill the disk's queue, and syncs of
-    /// the log take ten times as long.
+    /// With flushes and compactions of each database limited to this rate.
     #[must_use]
     pub fn with_write_limit(self, mib_per_second: u64, data_dir: &Path) -> Self {
-        let bytes_per_second = i64::try_from(mib_per_second.saturating_mul(1 << 20)).unwrap_or(i64::MAX);
-        Self { write_limit: Some(WriteLimit { bytes_per_second, is_strict: can_sync_ranges(data_dir) }), ..self }
+        Self { write_limit: Some(WriteLimit::new(mib_per_second, data_dir)), ..self }
     }
 
     /// The same memory, for a database whose writes something else limits.
@@ -68,19 +55,13 @@ impl Caches {
 
     /// Options of a database: shared memory, few background jobs, bounded info logs.
     pub(super) fn database_options(&self) -> Options {
-        let mut options = Options::default();
-        if let Some(limit) = self.write_limit {
-            // The binding has no method for this option.
-            let strict = format!("strict_bytes_per_sync={}", limit.is_strict);
-            options = options.get_options_from_string(strict).expect("RocksDB has this option");
-            options.set_ratelimiter(limit.bytes_per_second, REFILL_MICROSECONDS, FAIRNESS);
-        }
+        let mut options = self.write_limit.map_or_else(Options::default, WriteLimit::options);
         options.set_write_buffer_manager(&self.write_buffers);
         options.set_max_background_jobs(2);
         options.set_keep_log_file_num(2);
         options.set_max_log_file_size(4 << 20);
-        options.set_bytes_per_sync(PIECE_BYTES);
-        options.set_writable_file_max_buffer_size(PIECE_BYTES);
+        options.set_bytes_per_sync(BYTES_PER_SYNC);
+        options.set_writable_file_max_buffer_size(BYTES_PER_SYNC);
         options.set_wal_bytes_per_sync(1 << 20);
         options.set_max_open_files(self.open_files);
         options
@@ -153,18 +134,6 @@ impl Caches {
     }
 }
 
-/// Tells whether RocksDB uses `sync_file_range` there. Elsewhere it would sync the whole file after each piece.
-#[cfg(target_os = "linux")]
-fn can_sync_ranges(dir: &Path) -> bool {
-    const ZFS: rustix::fs::FsWord = 0x2fc1_2fc1;
-    rustix::fs::statfs(dir).is_ok_and(|file_system| file_system.f_type != ZFS)
-}
-
-#[cfg(not(target_os = "linux"))]
-fn can_sync_ranges(_dir: &Path) -> bool {
-    false
-}
-
 fn column_options(blocks: &BlockBasedOptions) -> Options {
     let mut options = Options::default();
     options.set_block_based_table_factory(blocks);
@@ -187,20 +156,6 @@ mod tests {
     use crate::store::{AppliedMeta, LogDb, StateDb, StateWrite};
 
     const MIB: usize = 1 << 20;
-
-    #[test]
-    fn a_database_has_a_rate_limiter_unless_the_limit_was_lifted() {
-        let temp = tempfile::tempdir().unwrap();
-        let limited = Caches::new(8 * MIB, 8 * MIB).with_write_limit(48, temp.path());
-        let options = |name: &str, caches: &Caches| {
-            let _log = LogDb::open(&temp.path().join(name), caches).unwrap();
-            std::fs::read_to_string(temp.path().join(name).join("LOG")).unwrap()
-        };
-        let (slow, fast) = (options("slow", &limited), options("fast", &limited.without_write_limit()));
-        let strict = format!("Options.strict_bytes_per_sync: {}", u8::from(can_sync_ranges(temp.path())));
-        assert!(slow.contains("Options.rate_limiter: 0x") && slow.contains(&strict), "{slow}");
-        assert!(fast.contains("Options.strict_bytes_per_sync: 0"), "{fast}");
-    }
 
     #[test]
     fn log_and_state_together_stay_within_one_budget_however_much_is_written_and_read() {

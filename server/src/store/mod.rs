@@ -43,6 +43,7 @@ mod staging;
 mod state_db;
 mod stopped;
 mod torn_tail;
+mod write_limit;
 
 use std::borrow::Cow;
 
