@@ -120,11 +120,14 @@ impl Cluster {
     }
 
     fn stop_node(&mut self, node: u64) {
+        self.on(node, self.nodes[slot(node)].as_ref().expect("the node runs").running.hand_over());
+        self.stop_at_once(node);
+    }
+
+    /// Stops a node that keeps its leadership to the end.
+    fn stop_at_once(&mut self, node: u64) {
         let TestNode { runtime, running } = self.nodes[slot(node)].take().expect("the node runs");
-        runtime.block_on(async {
-            running.hand_over().await;
-            running.shutdown().await.unwrap();
-        });
+        runtime.block_on(running.shutdown()).unwrap();
         runtime.shutdown_timeout(Duration::from_secs(5));
     }
 
@@ -224,6 +227,21 @@ fn three_nodes_elect_found_the_cluster_and_are_still_there_after_a_restart_of_al
         assert_eq!(cluster.cluster_id(node), id);
         assert!(cluster.applied(node) >= before);
     }
+}
+
+#[test]
+fn a_node_that_stops_while_a_read_waits_for_a_majority_closes_its_database() {
+    let mut cluster = Cluster::start_steady(1_000);
+    let leader = cluster.await_leader();
+    cluster.advance(leader).unwrap();
+    for follower in (1..=3).filter(|node| *node != leader) {
+        cluster.stop_node(follower);
+    }
+    drop(cluster.node(leader).read(|_, _| ()));
+    cluster.stop_at_once(leader);
+    // In one process, RocksDB refuses to open a database twice.
+    cluster.start_node(leader);
+    assert!(cluster.applied(leader) > 0);
 }
 
 #[test]

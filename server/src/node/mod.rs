@@ -368,11 +368,14 @@ impl Node {
         f: impl FnOnce(&dyn Store, i64) -> T + Send + 'static,
     ) -> impl Future<Output = Result<T, NodeError>> + Send {
         let (answer, answered) = oneshot::channel();
-        let shared = self.shared.clone();
-        let asked = self.shared.reads.on_answer(None, move |point| match point {
-            Ok(()) => shared.run(f, answer),
-            Err(problem) => {
-                let _caller_gone = answer.send(Err(problem));
+        // The callback is kept inside `shared`: a strong reference would keep the databases of a stopped node open.
+        let shared = Arc::downgrade(&self.shared);
+        let asked = self.shared.reads.on_answer(None, move |point| {
+            match point.and_then(|()| shared.upgrade().ok_or(NodeError::Stopping)) {
+                Ok(shared) => shared.run(f, answer),
+                Err(problem) => {
+                    let _caller_gone = answer.send(Err(problem));
+                }
             }
         });
         if let Ok(id) = asked {
