@@ -110,6 +110,23 @@ use_cxx_wrapper() {
   mkdir -p "$folder" && cp "$ROOT/scripts/cxx" "$CXX.$$" && mv "$CXX.$$" "$CXX"
 }
 
+# Checkouts share a target directory, and cargo compares only the times of files: it would take what another checkout built later
+# for this one's. So our own crates are built again whenever the checkout changes.
+forget_other_checkout() {
+  local built_from=$BIN/.checkout
+  if [ -f "$built_from" ] && [ "$(cat "$built_from")" != "$ROOT" ]; then
+    say "The last build was of $(cat "$built_from"). Lectern's own crates are built again."
+    run_cargo clean --workspace
+  fi
+  { mkdir -p "$BIN" && printf '%s\n' "$ROOT" >"$built_from"; } || fail "cannot write to the folder $BIN"
+}
+
+prepare_build() {
+  ensure_tools
+  use_cxx_wrapper
+  forget_other_checkout
+}
+
 # Builds the programs, and others that are named, unless the caller has built them. RocksDB comes first: it takes longest, and at the
 # end of the build one core would wait for the other. `--workspace` has shared crates compiled with the same features each time,
 # whichever programs are wanted.
@@ -117,8 +134,7 @@ build() {
   local program programs=()
   [ -z "${LECTERN_SKIP_BUILD:-}" ] || return 0
   for program in "${PROGRAMS[@]}" "$@"; do programs+=(--bin "$program"); done
-  ensure_tools
-  use_cxx_wrapper
+  prepare_build
   if have_rocksdb; then
     say 'Building changes …'
   else

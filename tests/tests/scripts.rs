@@ -18,6 +18,24 @@ fn path_of(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts").join(name)
 }
 
+#[test]
+fn what_another_checkout_has_built_is_not_taken_for_this_one() {
+    let target = tempfile::tempdir().expect("a temporary folder");
+    let cleans = || {
+        let mut certs = Command::new(path_of("certs"));
+        certs.env("CARGO_TARGET_DIR", target.path()).env("LIBCLANG_PATH", "/");
+        certs.env("BASH_FUNC_cargo%%", "() { echo \"cargo $*\"; [[ $* == *clean* ]]; }");
+        let ran = Ran::new("scripts/certs".into(), certs.output().expect("the script starts"));
+        ran.stderr.contains("clean --profile release --locked --workspace")
+    };
+    assert!(!cleans(), "nothing is built yet");
+    let built_from = target.path().join("release/.checkout");
+    assert!(built_from.exists());
+    std::fs::write(built_from, "/another/checkout\n").expect("the folder is writable");
+    assert!(cleans());
+    assert!(!cleans(), "the last build was of this checkout");
+}
+
 fn target_dir() -> PathBuf {
     lectern_tests::program::bin_dir().parent().expect("target/release is below target").to_owned()
 }
