@@ -76,6 +76,10 @@ fn an_invitation_is_answered_and_a_course_is_found_by_its_term() {
         bob.run(&["course", "list", "--term", "Spring 2027"]).json()["courses"].as_array().map(Vec::len),
         Some(0)
     );
+    let none = bob.told(&["course", "list", "--term", "Spring 2027"]);
+    assert!(none.contains("You have no courses in the term Spring 2027."), "{none}");
+    let none = class.admin.told(&["course", "list", "--all", "--term", "Spring 2027"]);
+    assert!(none.contains("There are no courses in the term Spring 2027."), "{none}");
 }
 
 #[test]

@@ -36,7 +36,13 @@ pub async fn list(all: bool, term: String, session: &Session) -> Result<()> {
             ]
         });
         let columns = [keep("course"), spare("code"), cut("title"), spare("term"), keep("state"), keep("role")];
-        text::table(&columns, rows, if all { "There are no courses." } else { NO_COURSES })
+        let none = match (all, text::clean(&term)) {
+            (true, term) if term.is_empty() => "There are no courses.".to_owned(),
+            (false, term) if term.is_empty() => NO_COURSES.to_owned(),
+            (true, term) => format!("There are no courses in the term {term}."),
+            (false, term) => format!("You have no courses in the term {term}."),
+        };
+        text::table(&columns, rows, &none)
     })
 }
 
