@@ -114,7 +114,9 @@ use_cxx_wrapper() {
 # for this one's. So our own crates are built again whenever the checkout changes.
 forget_other_checkout() {
   local built_from=$BIN/.checkout
-  if [ -f "$built_from" ] && [ "$(cat "$built_from")" != "$ROOT" ]; then
+  if [ -f "$built_from" ]; then
+    # Not written again: another script that read it at that moment would find it empty.
+    [ "$(cat "$built_from")" != "$ROOT" ] || return 0
     say "The last build was of $(cat "$built_from"). Lectern's own crates are built again."
     run_cargo clean --workspace
   fi

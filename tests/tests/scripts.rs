@@ -18,24 +18,6 @@ fn path_of(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts").join(name)
 }
 
-#[test]
-fn what_another_checkout_has_built_is_not_taken_for_this_one() {
-    let target = tempfile::tempdir().expect("a temporary folder");
-    let cleans = || {
-        let mut certs = Command::new(path_of("certs"));
-        certs.env("CARGO_TARGET_DIR", target.path()).env("LIBCLANG_PATH", "/");
-        certs.env("BASH_FUNC_cargo%%", "() { echo \"cargo $*\"; [[ $* == *clean* ]]; }");
-        let ran = Ran::new("scripts/certs".into(), certs.output().expect("the script starts"));
-        ran.stderr.contains("clean --profile release --locked --workspace")
-    };
-    assert!(!cleans(), "nothing is built yet");
-    let built_from = target.path().join("release/.checkout");
-    assert!(built_from.exists());
-    std::fs::write(built_from, "/another/checkout\n").expect("the folder is writable");
-    assert!(cleans());
-    assert!(!cleans(), "the last build was of this checkout");
-}
-
 fn target_dir() -> PathBuf {
     lectern_tests::program::bin_dir().parent().expect("target/release is below target").to_owned()
 }
@@ -137,6 +119,24 @@ fn what_a_build_leaves_running_does_not_keep_others_from_starting() {
     start.env("BASH_FUNC_cargo%%", "() { if { true >&9; } 2>/dev/null; then echo 'It has the lock.'; fi; false; }");
     let ran = Ran::new("scripts/cluster start".into(), start.output().expect("the script starts"));
     assert!(ran.stderr.contains("the build failed") && !ran.stderr.contains("It has the lock."), "{}", ran.stderr);
+}
+
+#[test]
+fn what_another_checkout_has_built_is_not_taken_for_this_one() {
+    let target = tempfile::tempdir().expect("a temporary folder");
+    let cleans = || {
+        let mut certs = Command::new(path_of("certs"));
+        certs.env("CARGO_TARGET_DIR", target.path()).env("LIBCLANG_PATH", "/");
+        certs.env("BASH_FUNC_cargo%%", "() { echo \"cargo $*\"; [[ $* == *clean* ]]; }");
+        let ran = Ran::new("scripts/certs".into(), certs.output().expect("the script starts"));
+        ran.stderr.contains("clean --profile release --locked --workspace")
+    };
+    assert!(!cleans(), "nothing is built yet");
+    let built_from = target.path().join("release/.checkout");
+    assert!(built_from.exists());
+    std::fs::write(built_from, "/another/checkout\n").expect("the folder is writable");
+    assert!(cleans());
+    assert!(!cleans(), "the last build was of this checkout");
 }
 
 #[test]
