@@ -47,7 +47,7 @@ pub const PUBLISHED_ANSWERS: u32 = 9;
 /// From here on the hash chain has a chunk by its digest.
 pub const CHUNKS_BY_DIGEST: u32 = 9;
 /// The newest level that this domain knows.
-pub const NEWEST: u32 = 9;
+pub const NEWEST: u32 = 10;
 
 /// Returns the level below which a command must not be proposed.
 pub fn needed(body: &Body) -> u32 {
