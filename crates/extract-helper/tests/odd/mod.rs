@@ -53,7 +53,7 @@ impl Tally {
     /// Has it read changed copies of the sample course's documents, the same ones each time.
     pub fn take_changed_samples(&mut self, helper: &Path) {
         let copy = tempfile::NamedTempFile::new().expect("a temporary file");
-        for sample in documents(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../data/sample-course/materials")) {
+        for sample in documents(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../data/sample-course/materials")) {
             let sound = fs::read(&sample).expect("the sample is readable");
             for (kind, change) in CHANGES {
                 for seed in 1..=COPIES {
