@@ -13,6 +13,7 @@ use crate::State;
 use crate::beneath::Folder;
 use crate::contracts::Contract;
 use crate::state::Scratch;
+use crate::tools::Needs;
 
 /// The largest size that a bundle may unpack to.
 const MOST_BYTES: u64 = 2 << 30;
@@ -34,6 +35,8 @@ pub struct Bundle {
     pub setup: Option<String>,
     /// Whether students' code can neither read its tests nor write its result, as far as the bundle says.
     pub is_protected: bool,
+    /// The programs that its scripts start.
+    pub(crate) needs: Needs,
 }
 
 impl Bundle {
@@ -73,6 +76,7 @@ impl Bundle {
             is_protected: contract.is_protected(starts_students),
             setup: setup.map(|bytes| String::from_utf8_lossy(&bytes).replace('\r', "")),
             digest: digest.finalize().to_hex().to_string(),
+            needs: Needs::of(&contract, &folder).map_err(|error| Error::io(path, error))?,
             contract,
             folder,
             scratch,

@@ -3,20 +3,28 @@
 use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use lectern_cli::{Error, Result};
 
 use crate::beneath::Folder;
-use crate::environment::{Environment, variables};
+use crate::environment::{Environment, PATH, variables};
 use crate::limits::LONGEST;
 use crate::process::{Ended, Program, Users};
 use crate::sandbox::{Mount, Sandbox};
 use crate::state::Scratch;
+use crate::tools::Tools;
 use crate::{Bundle, Limits, Machine, Outcome, State, System};
 
 /// The program with which a checker starts a student's program apart.
 const STUDENT: &str = "lectern-check";
+/// The folder with the runner's own programs in a sandbox. It is last in `PATH`.
+const PROGRAMS: &str = "/run/lectern";
+/// The folder with programs that replace the system's. It is first in `PATH`, if there are any.
+const OVERRIDES: &str = "/run/lectern/overrides";
+/// Makes pip and npm fail at once without network, and lets pip accept packages that are installed.
+const OFFLINE: [(&str, &str); 3] =
+    [("PIP_RETRIES", "0"), ("PIP_BREAK_SYSTEM_PACKAGES", "1"), ("npm_config_fetch_retries", "0")];
 
 /// Runs checks on this machine.
 #[derive(Debug)]
@@ -35,12 +43,14 @@ pub struct Work<'a> {
     /// The content of Gradescope's `submission_metadata.json`. By default it names nobody and no time: equal files get
     /// equal results.
     pub metadata: Option<&'a [u8]>,
+    /// The checker's total, or 0 if it is unknown.
+    pub total: i64,
 }
 
 impl<'a> Work<'a> {
     /// Makes a submission of a folder.
     pub fn of(folder: &'a Path) -> Self {
-        Self { folder, metadata: None }
+        Self { folder, metadata: None, total: 0 }
     }
 }
 
@@ -86,8 +96,10 @@ impl Runner {
 
     /// Checks a submission. An error means that nothing was found out, and that another runner may do better.
     pub fn check(&self, bundle: &Bundle, environment: &Environment, work: &Work, limits: &Limits) -> Result<Outcome> {
-        let stage = Stage::new(self, bundle, environment, work, limits)?;
-        let outcome = bundle.contract.check(&stage)?;
+        let tools = Tools::probe(self, bundle, environment)?;
+        let mut stage = Stage::new(self, bundle, environment, work, limits)?;
+        tools.add_stand_ins(&mut stage)?;
+        let outcome = tools.verify(&stage, bundle.contract.check(&stage)?, work.total)?;
         Ok(match outcome {
             Outcome::Checked(report) => Outcome::Checked(report.within_limits()),
             failed @ Outcome::Failed { .. } => failed,
@@ -105,6 +117,10 @@ pub struct Stage<'a> {
     mounts: Vec<Mount>,
     scratch: Scratch,
     began: Instant,
+    /// The time for all of its programs together.
+    timeout: Duration,
+    /// True if programs in [`OVERRIDES`] replace the system's.
+    has_overrides: bool,
 }
 
 /// A program of a check.
@@ -123,7 +139,7 @@ pub struct Step<'a> {
 }
 
 impl<'a> Stage<'a> {
-    fn new(
+    pub(crate) fn new(
         runner: &'a Runner,
         bundle: &'a Bundle,
         environment: &Environment,
@@ -150,9 +166,18 @@ impl<'a> Stage<'a> {
         }
         mounts.push(above(environment.home(), "home", "home.work", "/root"));
         mounts.push(Mount::Writable { from: place("tmp"), at: "/tmp".into() });
-        let program = Path::new("/run/lectern").join(STUDENT);
+        let program = Path::new(PROGRAMS).join(STUDENT);
         mounts.extend(runner.student.iter().map(|from| Mount::ReadOnly { from: from.clone(), at: program.clone() }));
-        let stage = Self { runner, bundle, limits, mounts, scratch, began: Instant::now() };
+        let stage = Self {
+            runner,
+            bundle,
+            limits,
+            mounts,
+            scratch,
+            began: Instant::now(),
+            timeout: LONGEST,
+            has_overrides: false,
+        };
         bundle.contract.prepare(&stage, work)?;
         Ok(stage)
     }
@@ -172,6 +197,35 @@ impl<'a> Stage<'a> {
         Folder::open(&self.autograder()).map_err(|error| Error::io(self.autograder(), error))
     }
 
+    /// Opens what the programs wrote in `/tmp`.
+    pub(crate) fn temporary(&self) -> Result<Folder> {
+        let path = self.scratch.path().join("tmp");
+        Folder::open(&path).map_err(|error| Error::io(&path, error))
+    }
+
+    /// Limits the time for all programs together.
+    pub(crate) fn set_timeout(&mut self, timeout: Duration) {
+        self.timeout = timeout;
+    }
+
+    /// Adds a script that is found if the system has no program of this name.
+    pub(crate) fn add_program(&mut self, name: &str, script: &str) -> Result<()> {
+        self.mount_script(Path::new(PROGRAMS).join(name), script)
+    }
+
+    /// Adds a script that is found before the system's program of this name.
+    pub(crate) fn override_program(&mut self, name: &str, script: &str) -> Result<()> {
+        self.has_overrides = true;
+        self.mount_script(Path::new(OVERRIDES).join(name), script)
+    }
+
+    fn mount_script(&mut self, at: PathBuf, script: &str) -> Result<()> {
+        let from = self.scratch.path().join(format!("script-{}", self.mounts.len()));
+        self.state().write(&from, script.as_bytes(), true)?;
+        self.mounts.push(Mount::ReadOnly { from, at });
+        Ok(())
+    }
+
     /// Returns the limits of the whole check.
     pub fn limits(&self) -> &Limits {
         self.limits
@@ -181,13 +235,12 @@ impl<'a> Stage<'a> {
     pub fn run(&self, step: Step) -> Result<Ended> {
         let mut limits = step.limits.unwrap_or(*self.limits);
         // A check has several programs, and one end.
-        limits.wall = limits.wall.min(LONGEST.saturating_sub(self.began.elapsed()));
-        let sandbox = Sandbox {
-            mounts: self.mounts.clone(),
-            variables: variables(),
-            directory: step.directory.into(),
-            network: false,
-        };
+        limits.wall = limits.wall.min(self.timeout.saturating_sub(self.began.elapsed()));
+        let mut variables = variables();
+        variables.extend(OFFLINE.map(|(name, value)| (name.into(), value.into())));
+        variables.extend(self.has_overrides.then(|| ("PATH".into(), format!("{OVERRIDES}:{PATH}").into())));
+        let sandbox =
+            Sandbox { mounts: self.mounts.clone(), variables, directory: step.directory.into(), network: false };
         let is_root = rustix::process::getuid().is_root();
         Program {
             sandbox: &sandbox,

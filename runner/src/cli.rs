@@ -131,6 +131,9 @@ pub struct VerifyArgs {
     /// The folder with the starter code.
     #[arg(long, value_name = "DIR")]
     pub starter: Option<PathBuf>,
+    /// Write the solution's maximum score to this file.
+    #[arg(long, value_name = "FILE")]
+    pub max_score_file: Option<PathBuf>,
     /// Approve the bundle's setup.sh. It runs once, with network.
     #[arg(long)]
     pub allow_setup: bool,

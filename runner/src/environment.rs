@@ -3,12 +3,14 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use lectern_cli::{Error, Result};
 
 use crate::process::{Program, Users, shell};
 use crate::sandbox::{Mount, Sandbox};
 use crate::system::Parts;
+use crate::tools::Verified;
 use crate::{Bundle, Limits, Machine, State, System, shortened};
 
 /// Variables of this program that `setup.sh` gets: how to reach the network.
@@ -34,6 +36,8 @@ pub struct Environment {
     folder: PathBuf,
     parts: Parts,
     has_layers: bool,
+    /// What is known to work in it.
+    pub(crate) verified: Arc<Verified>,
 }
 
 impl Environment {
@@ -46,7 +50,8 @@ impl Environment {
     /// Opens the environment, and makes it if it is new. That runs `setup.sh`, which a person must have approved.
     pub(crate) fn open(bundle: &Bundle, state: &State, system: &System, machine: &Machine) -> Result<Self> {
         let folder = Self::path(bundle, state, system);
-        let environment = Self { parts: system.parts(state)?, has_layers: bundle.setup.is_some(), folder };
+        let environment =
+            Self { parts: system.parts(state)?, has_layers: bundle.setup.is_some(), folder, verified: Arc::default() };
         if environment.folder.exists() {
             return Ok(environment);
         }

@@ -30,6 +30,7 @@ mod results;
 pub mod sandbox;
 mod state;
 mod system;
+mod tools;
 mod usage;
 
 pub use bundle::Bundle;

@@ -67,6 +67,11 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
     let (runner, bundle, environment) = prepare(cli, &args.bundle, args.allow_setup, state)?;
     let check = |folder: &PathBuf| runner.check(&bundle, &environment, &Work::of(folder), &args.limits.limits());
     let first = check(&args.solution)?;
+    if let (Some(path), Outcome::Checked(report)) = (&args.max_score_file, &first) {
+        // Some checkers report only a score.
+        let max_score = if report.max_score > 0 { report.max_score } else { report.score.max(0) };
+        fs::write(path, lectern_grading::points::format(max_score)).map_err(|error| Error::io(path, error))?;
+    }
     let mut steps = vec![verify::solution(&first), verify::agreement(&first, &check(&args.solution)?)];
     steps.extend(args.starter.as_ref().map(check).transpose()?.as_ref().map(verify::starter));
     Ok(if verify::show(&steps, cli.json) { ExitCode::SUCCESS } else { ExitCode::FAILURE })
@@ -77,7 +82,7 @@ fn try_bundle(cli: &Cli, args: &TryArgs, state: &Path) -> Result<ExitCode> {
     let read = |path: &PathBuf| fs::read(path).map_err(|error| Error::io(path, error));
     let metadata = args.metadata.as_ref().map(read).transpose()?;
     let (runner, bundle, environment) = prepare(cli, &args.bundle, args.allow_setup, state)?;
-    let work = Work { folder: &args.submission, metadata: metadata.as_deref() };
+    let work = Work { metadata: metadata.as_deref(), ..Work::of(&args.submission) };
     let check = || runner.check(&bundle, &environment, &work, &args.limits.limits());
     let outcome = check()?;
     let disagreement = if args.twice { difference(&outcome, &check()?) } else { None };

@@ -31,6 +31,8 @@ pub struct Report {
     pub tests: Vec<Test>,
     /// The checker's text about the whole submission.
     pub output: String,
+    /// When students may see `output`, and points that belong to no test.
+    pub visibility: Visibility,
     /// The checker's output.
     pub log: String,
     /// The people who may see that output; by default the staff.

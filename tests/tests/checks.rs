@@ -87,7 +87,7 @@ impl Checked {
 #[test]
 fn a_submission_gets_its_grade_and_the_student_sees_why() {
     let checked = Checked::new();
-    checked.set(&[]);
+    checked.set(&["--total", "3"]);
     let runner = checked.runner("first");
     checked.submit(&checked.class.student, "41", 0);
     assert_eq!(checked.grade("ada"), "10", "1 of 3 points is a third of 30");
@@ -113,7 +113,7 @@ fn a_submission_gets_its_grade_and_the_student_sees_why() {
 #[test]
 fn the_work_of_a_runner_that_is_killed_is_checked_once_it_is_back() {
     let checked = Checked::new();
-    checked.set(&["--wall", "10s"]);
+    checked.set(&["--wall", "10s", "--total", "3"]);
     let first = checked.runner("first");
     checked.submit(&checked.class.student, "42", 5);
     wait::until("the check to run", PATIENCE, || (checked.count("running") == 1).then_some(()));
@@ -181,6 +181,7 @@ fn with_two_runners_work_that_breaks_the_tests_could_not_be_checked() {
     checked.submit(&checked.class.student, "42", 0);
     wait::until("the third try to fail", PATIENCE, || (checked.count("failed") == 1).then_some(()));
     assert!(checked.class.student.told(&["check", "show", "cs101/hw1"]).contains("says nothing about the work"));
+    assert!(checked.class.instructor.told(&["notification", "list"]).contains("1 submission could not be checked"));
 }
 
 #[test]
@@ -219,13 +220,14 @@ fn tests_that_the_solution_fails_are_not_set() {
     let refused = set("41");
     assert!(refused.code == 1 && refused.stderr.contains("✗ the solution gets 1 of 3 points"), "{}", refused.stderr);
     assert!(checked.class.instructor.run(&["checker", "show", "cs101/hw1"]).json()["checker"].is_null());
-    assert_eq!(set("42").json()["checker"]["version"], 1);
+    let checker = &set("42").json()["checker"];
+    assert_eq!((&checker["version"], &checker["total"]), (&1.into(), &"3".into()));
 }
 
 #[test]
 fn a_push_answers_with_the_results_of_the_tests() {
     let checked = Checked::new();
-    checked.set(&[]);
+    checked.set(&["--total", "3"]);
     let _runner = checked.runner("first");
     let git = |folder: &str, args: &[&str]| {
         let output = checked.class.student.git(&checked.class.cluster.path(folder), args).output().expect("git starts");
@@ -240,4 +242,27 @@ fn a_push_answers_with_the_results_of_the_tests() {
         wait::until("results", PATIENCE, || Some(git("hw1", &["push"])).filter(|told| !told.contains("Push again")));
     assert!(told.contains("remote: ✓ answers  ✗ is right") && told.contains("remote: 1 of 3 points"), "{told}");
     assert_eq!(checked.class.attempts(&checked.class.student, "cs101/hw1"), 1);
+}
+
+#[test]
+fn classroom_template_is_graded() {
+    let checked = Checked::new();
+    let class = &checked.class;
+    let list = r#"{"tests": [{"name": "four", "run": "sh double.sh", "input": "4", "output": "8", "points": 30}]}"#;
+    class.file("starter/.github/classroom/autograding.json", list);
+    class.file("starter/double.sh", "# Print twice the number.\n");
+    let starter = class.cluster.path("starter").display().to_string();
+    class.instructor.run(&["assignment", "update", "cs101/hw1", "--starter", &starter]).ok();
+    class.instructor.run(&["checker", "set", "cs101/hw1", &starter]).ok();
+    let _runner = checked.runner("first");
+
+    let git = |folder: &str, args: &[&str]| {
+        let output = class.student.git(&class.cluster.path(folder), args).output().expect("git starts");
+        Ran::new(format!("git {}", args.join(" ")), output).ok();
+    };
+    git("", &["clone", "lectern::cs101/hw1"]);
+    class.file("hw1/double.sh", "read n; echo $((2 * n))\n");
+    git("hw1", &["commit", "--all", "--message", "Solve"]);
+    git("hw1", &["push"]);
+    assert_eq!(checked.grade("ada"), "30");
 }

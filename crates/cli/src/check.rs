@@ -47,10 +47,15 @@ pub fn standing(check: &v1::Check) -> String {
         (CheckState::Waiting, ..) => format!("waits to be checked, {} before it", check.before),
         (CheckState::Running, ..) => "being checked".into(),
         (CheckState::Failed, ..) => "could not be checked. This says nothing about the work".into(),
-        (_, Some(report), _) => score(report),
-        (_, None, Some(at_ms)) => format!("checked, and the result is shown at {}", text::time(at_ms)),
-        (_, None, None) => "checked, and the result is not shown now".into(),
+        (_, Some(report), _) if has_score(check) => score(report),
+        (_, _, Some(at_ms)) => format!("checked, and the result is shown at {}", text::time(at_ms)),
+        (_, _, None) => "checked, and the result is not shown now".into(),
     }
+}
+
+/// Returns true if the reader may see a score. If all tests are hidden, the report's 0 is not the student's score.
+pub fn has_score(check: &v1::Check) -> bool {
+    check.report.as_ref().is_some_and(|report| !report.tests.is_empty() || check.hidden_tests == 0)
 }
 
 /// Writes the score: `2 of 3 points`; where there are no points, `2 of 3 tests`.
@@ -96,7 +101,7 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
             parts.push(Part::Output(output.to_owned()));
         }
     }
-    if check.hidden_tests > 0 {
+    if check.hidden_tests > 0 && has_score(check) {
         let tests = text::count(check.hidden_tests, "more test is", "more tests are");
         parts.push(Part::Remark(format!("{tests} not shown now.")));
     }
@@ -148,8 +153,10 @@ pub fn to_json(check: &v1::Check) -> Value {
         "score": Value::Null, "max_score": Value::Null,
     });
     if let Some(report) = &check.report {
-        value["score"] = text::points(report.score).into();
-        value["max_score"] = text::points(report.max_score).into();
+        if has_score(check) {
+            value["score"] = text::points(report.score).into();
+            value["max_score"] = text::points(report.max_score).into();
+        }
         value["tests"] = report.tests.iter().map(test).collect();
         value["output"] = report.output.clone().into();
         value["log"] = report.log.clone().into();
@@ -220,6 +227,13 @@ mod tests {
         );
         let hidden = v1::Check { report: None, shown_at_ms: Some(0), ..checked(Vec::new()) };
         assert!(standing(&hidden).contains(&text::time(0)));
+    }
+
+    #[test]
+    fn hidden_score_is_not_zero() {
+        let check = v1::Check { hidden_tests: 1, ..checked(Vec::new()) };
+        assert_eq!(standing(&check), "checked, and the result is not shown now");
+        assert!(to_json(&check)["score"].is_null());
     }
 
     #[test]

@@ -193,16 +193,26 @@ pub fn fullest<'a>(names: impl Iterator<Item = &'a str>) -> Option<(&'a str, usi
 
 /// Files and folders that are handed out, a folder with its own name; and what is said of what is left out. That is also
 /// junk, which is for nobody.
-pub fn handed_out(paths: &[PathBuf]) -> Result<(Vec<LocalFile>, Vec<String>)> {
+///
+/// The files of the `starter` folder go to the top, without the folder's name.
+pub fn handed_out(starter: Option<&Path>, paths: &[PathBuf]) -> Result<(Vec<LocalFile>, Vec<String>)> {
+    if let Some(starter) = starter.filter(|starter| !starter.is_dir()) {
+        return Err(Error::local_file(format!("{} is not a folder", starter.display())));
+    }
     let (mut files, mut told) = (Vec::new(), Vec::new());
-    for path in paths {
+    let attached = paths.iter().map(|path| (path.as_path(), true));
+    for (path, keeps_name) in starter.map(|starter| (starter, false)).into_iter().chain(attached) {
         if !path.is_dir() {
             files.push(LocalFile::new(path)?);
             continue;
         }
         let real = path.canonicalize().map_err(|error| Error::io(path, error))?;
         // `.` is what is in it.
-        let name = path.file_name().and(real.file_name()).map(|name| format!("{}/", name.to_string_lossy()));
+        let name = path
+            .file_name()
+            .and(real.file_name())
+            .filter(|_| keeps_name)
+            .map(|name| format!("{}/", name.to_string_lossy()));
         let walk = walk_directory(path)?;
         let junk = junk(walk.files.iter().map(|file| &*file.name));
         let skipped = walk.skipped.iter().map(|skipped| format!("{}: {}", skipped.path.display(), skipped.reason));
@@ -271,11 +281,24 @@ mod tests {
         }
         let names = |paths: &[&str]| -> Vec<String> {
             let paths: Vec<PathBuf> = paths.iter().map(|path| root.path().join(path)).collect();
-            handed_out(&paths).unwrap().0.into_iter().map(|file| file.name).collect()
+            handed_out(None, &paths).unwrap().0.into_iter().map(|file| file.name).collect()
         };
         assert_eq!(names(&["walk.py", "short", "long/"]), ["walk.py", "short/steps.txt", "long/steps.txt"]);
         fs::create_dir(root.path().join("empty")).unwrap();
-        assert!(handed_out(&[root.path().join("empty")]).unwrap_err().to_string().contains("no files to attach"));
+        assert!(handed_out(None, &[root.path().join("empty")]).unwrap_err().to_string().contains("no files to attach"));
+    }
+
+    #[test]
+    fn starter_files_go_to_the_top() {
+        let root = tempfile::tempdir().unwrap();
+        let path = |name: &str| root.path().join(name);
+        for name in ["starter/main.py", "starter/lib/a.py", "data/a.txt"] {
+            fs::create_dir_all(path(name).parent().unwrap()).unwrap();
+            fs::write(path(name), name).unwrap();
+        }
+        let (files, _) = handed_out(Some(&path("starter/")), &[path("data")]).unwrap();
+        assert_eq!(files.iter().map(|file| &*file.name).collect::<Vec<_>>(), ["lib/a.py", "main.py", "data/a.txt"]);
+        assert!(handed_out(Some(&path("data/a.txt")), &[]).unwrap_err().to_string().contains("is not a folder"));
     }
 
     #[test]

@@ -116,6 +116,10 @@ pub fn words(it: &Notification) -> String {
             Some(at) => format!("students' work is deleted {}", text::time(at)),
             None => "students' work is deleted soon".into(),
         },
+        NotificationKind::CheckFailed => {
+            format!("{} could not be checked", text::count(it.count, "submission", "submissions"))
+        }
+        NotificationKind::CheckerTotal => "the tests exceed their total".into(),
         NotificationKind::Unspecified => String::new(),
     }
 }

@@ -47,7 +47,7 @@ fn describe(check: &v1::Check) -> String {
     match check.state() {
         CheckState::Checked => described(check),
         CheckState::Failed => {
-            "The tests could not be run. That says nothing about your work, and your instructor knows.".into()
+            "The tests could not be run. That says nothing about your work. Your instructor was notified.".into()
         }
         _ => {
             let before = match check.before {

@@ -18,8 +18,20 @@ const USAGE: &str = "usage: lectern-check student COMMAND [ARGUMENT]…
 Starts a student's program, which can neither read the tests nor write the
 result. It reads the system and /autograder/submission, and writes to /tmp.";
 /// The folders that the program may read and run.
-const READABLE: [&str; 11] =
-    ["/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/etc", "/opt", "/proc", "/var", "/autograder/submission"];
+const READABLE: [&str; 12] = [
+    "/usr",
+    "/bin",
+    "/sbin",
+    "/lib",
+    "/lib32",
+    "/lib64",
+    "/etc",
+    "/opt",
+    "/proc",
+    "/var",
+    "/run/lectern",
+    "/autograder/submission",
+];
 /// The folders that it may change.
 const WRITABLE: [&str; 2] = ["/tmp", "/dev"];
 

@@ -12,11 +12,12 @@ use serde_json::Value;
 use super::{Parsed, read};
 use crate::beneath::Folder;
 use crate::check::{Stage, Step, ending};
+use crate::process::shell;
 use crate::state::remove;
 use crate::{Outcome, Report, Status, Test, points};
 
 /// The file that makes a folder a lab.
-const MAKEFILE: &str = "autograde-Makefile";
+pub const MAKEFILE: &str = "autograde-Makefile";
 /// The archive that it unpacks.
 const ARCHIVE: &str = "autograde.tar";
 const MOST_OF_AN_ARCHIVE: u64 = 1 << 30;
@@ -86,7 +87,7 @@ impl Lab {
     /// Runs `make`, and reads the scores.
     pub fn check(&self, stage: &Stage) -> Result<Outcome> {
         let ended = stage.run(Step {
-            command: vec!["make".into()],
+            command: shell("exec make"),
             directory: DIRECTORY,
             input: Vec::new(),
             is_merged: true,

@@ -82,6 +82,11 @@ impl Tests {
         Ok(None)
     }
 
+    /// Returns the setup and test commands.
+    pub fn commands(&self) -> Vec<String> {
+        self.commands.iter().flat_map(|test| [test.setup.clone(), test.run.clone()]).collect()
+    }
+
     /// Tells whether no test has anything in the sandbox that a student's program could read or change.
     pub fn are_protected(&self) -> bool {
         let is_compared =

@@ -11,6 +11,7 @@ use serde_json::{Map, Value, json};
 use super::{Parsed, reports};
 use crate::beneath::Folder;
 use crate::check::{Stage, Step, Work, ending};
+use crate::process::shell;
 use crate::{Outcome, Reached, Report, State, Status, Test, Visibility, points};
 
 /// The program that runs the tests.
@@ -63,7 +64,8 @@ fn metadata() -> Value {
 /// Runs the program and reads its result.
 pub fn check(stage: &Stage) -> Result<Outcome> {
     let ended = stage.run(Step {
-        command: vec![format!("/autograder/{PROGRAM}").into()],
+        // Without a shell, a missing interpreter would look like a broken sandbox.
+        command: shell(format!("exec /autograder/{PROGRAM}")),
         directory: "/autograder",
         input: Vec::new(),
         is_merged: true,
@@ -111,7 +113,12 @@ fn parse(bytes: &[u8]) -> Parsed<Report> {
     let usual = visibility(&result, "visibility")?.unwrap_or_default();
     let formats = ["name_format", "output_format"].map(|name| (name, result.get(&format!("test_{name}"))));
     let mut tests = Vec::new();
-    for (at, test) in result.get("tests").and_then(Value::as_array).into_iter().flatten().enumerate() {
+    let listed: &[Value] = match result.get("tests") {
+        None | Some(Value::Null) => &[],
+        // Ignoring it would show a score that may include hidden tests.
+        Some(listed) => listed.as_array().ok_or("`tests` is not a list")?,
+    };
+    for (at, test) in listed.iter().enumerate() {
         let Value::Object(fields) = test else { return Err(format!("test {} is not an object", at + 1)) };
         let mut test =
             read_test(fields, at).map_err(|field| format!("`{field}` of test {} is not a number", at + 1))?;
@@ -131,6 +138,7 @@ fn parse(bytes: &[u8]) -> Parsed<Report> {
     Ok(Report {
         score: score.unwrap_or(report.score),
         output: text(result.get("output")),
+        visibility: usual,
         log_visibility: visibility(&result, "stdout_visibility")?,
         leaderboard: result.get("leaderboard").and_then(Value::as_array).cloned().unwrap_or_default(),
         ..report
@@ -220,6 +228,7 @@ mod tests {
         for (result, why) in [
             ("{", "not JSON"),
             ("[]", "not an object"),
+            (r#"{"score": 1, "tests": {"a": {"visibility": "hidden"}}}"#, "not a list"),
             (r#"{"tests": []}"#, "neither a score nor tests"),
             (r#"{"score": "many"}"#, "`score` is not a number"),
             (r#"{"tests": [{"score": 1}, {"score": {}}]}"#, "`score` of test 2"),

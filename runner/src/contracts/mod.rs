@@ -61,6 +61,15 @@ impl Contract {
         }
     }
 
+    /// Returns the shell commands that start the tests. They may name scripts of the bundle.
+    pub(crate) fn commands(&self) -> Vec<String> {
+        match self {
+            Self::Gradescope => vec![format!("./{}", gradescope::PROGRAM)],
+            Self::Classroom(tests) => tests.commands(),
+            Self::Autolab(_) => vec![format!("make -f {}", autolab::MAKEFILE)],
+        }
+    }
+
     /// Tells whether a run sees the bundle in `/autograder/source`.
     pub(crate) fn shows_tests(&self) -> bool {
         *self == Self::Gradescope

@@ -43,7 +43,8 @@ fn request(lease: &v1::CheckLease, verdict: &Verdict) -> v1::ReportCheckRequest 
 }
 
 /// Writes a report. `protected`: students' code could neither read the tests nor change the result.
-pub fn written(report: Report, protected: bool) -> v1::CheckReport {
+pub fn written(mut report: Report, protected: bool) -> v1::CheckReport {
+    hide_overall_result(&mut report);
     v1::CheckReport {
         score: report.score,
         max_score: report.max_score,
@@ -53,6 +54,18 @@ pub fn written(report: Report, protected: bool) -> v1::CheckReport {
         log_visibility: visibility(report.log_visibility.unwrap_or(Visibility::Hidden)).into(),
         limit: report.reached.map(|reached| reached.to_string()).unwrap_or_default(),
         protected,
+    }
+}
+
+/// Moves the overall text, and points that belong to no test, into a test of their own if students may not see them yet.
+/// Servers of every release hide tests, and then show only the sum of the others.
+fn hide_overall_result(report: &mut Report) {
+    let of_tests = report.tests.iter().map(|test| test.score).fold(0, i64::saturating_add);
+    let score = report.score.saturating_sub(of_tests);
+    let has_own_content = score != 0 || report.tests.is_empty() || !report.output.is_empty();
+    if report.visibility != Visibility::Visible && has_own_content {
+        let test = Test::of("Overall result", 0, Status::Passed, std::mem::take(&mut report.output));
+        report.tests.push(Test { score, visibility: report.visibility, ..test });
     }
 }
 
@@ -96,6 +109,18 @@ mod tests {
         assert_eq!((&*test.number, test.tags.join(" "), test.score), ("1.5", "style 7".into(), 20_000));
         assert_eq!(report.log_visibility(), v1::TestVisibility::Hidden);
         assert!(report.protected && report.log.len() < MOST_OF_A_TEST + 100);
+    }
+
+    #[test]
+    fn hidden_overall_result() {
+        let visible = Test::of("compiles", 4, Status::Passed, "");
+        for (tests, score, shown) in [(vec![], 44, 0), (vec![], 0, 0), (vec![visible], 44, 4)] {
+            let report =
+                Report { score, output: "44 of 50".into(), visibility: Visibility::Hidden, ..Report::of(tests) };
+            let check = crate::shown::to_student(&lectern_runner::Outcome::Checked(report), false);
+            let report = check.report.unwrap();
+            assert_eq!((report.score, &*report.output, check.hidden_tests), (shown, "", 1));
+        }
     }
 
     #[test]

@@ -118,9 +118,10 @@ impl Worker {
         let ready = self.ready(&checker).await?;
         let work = self.work(lease).await?;
         let limits = limits(checker.settings.unwrap_or_default().limits.unwrap_or_default());
-        let (runner, ends_at_ms) = (Arc::clone(&self.runner), lease.ends_at_ms);
+        let (runner, ends_at_ms, total) = (Arc::clone(&self.runner), lease.ends_at_ms, checker.total);
         let outcome = tokio::task::spawn_blocking(move || {
-            let check = || runner.check(&ready.bundle, &ready.environment, &Work::of(work.path()), &limits);
+            let work = Work { total, ..Work::of(work.path()) };
+            let check = || runner.check(&ready.bundle, &ready.environment, &work, &limits);
             let began_ms = now_ms();
             let first = check()?;
             // The machine may have been busy. A second run takes as long, and nobody takes its result after the lease.

@@ -148,7 +148,10 @@ pub enum AssignmentCommand {
         /// Its settings.
         #[command(flatten)]
         settings: SettingsArgs,
-        /// An attached file or folder; may be given several times.
+        /// A folder of starter code. Its files go to the top of each student's folder.
+        #[arg(long, value_name = "DIR")]
+        starter: Option<PathBuf>,
+        /// An attached file, or a folder with its name; may be given several times.
         #[arg(long = "attach")]
         attachments: Vec<PathBuf>,
     },
@@ -159,6 +162,9 @@ pub enum AssignmentCommand {
         /// The settings to change.
         #[command(flatten)]
         settings: SettingsArgs,
+        /// A folder of starter code. Its files go to the top of each student's folder, and replace all attached files.
+        #[arg(long, value_name = "DIR")]
+        starter: Option<PathBuf>,
         /// A file or folder to attach instead of the present ones; may be given several times.
         #[arg(long = "attach")]
         attachments: Vec<PathBuf>,

@@ -6,17 +6,21 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand, ValueEnum};
 use lectern_cli::args::{AssignmentRef, duration};
+use lectern_cli::format::parse_points;
 
 use super::ReasonArg;
 
 const AFTER_SET: &str = "\
 The tests are a zip or a folder, as for Gradescope, GitHub Classroom or Autolab.
-With --solution they are tried on this machine first, which needs lectern-runner.";
+With --solution they are tried on this machine first, which needs lectern-runner.
+
+The grade is score / total * the assignment's points. The total is --total, else
+the solution's maximum, else the assignment's points when the tests were set.";
 
 /// The place where scores of tests count.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScoresArg {
-    /// The share of all points becomes the grade.
+    /// The score's share of the total becomes the grade.
     Grade,
     /// Students see the results, and no grade changes.
     Shown,
@@ -69,6 +73,9 @@ pub struct CheckerArgs {
     /// The place where scores count; for new tests the grade, or with --criterion the rubric.
     #[arg(long)]
     pub scores: Option<ScoresArg>,
+    /// The score that earns all of the assignment's points. Existing results keep their total until a rerun.
+    #[arg(long, value_name = "SCORE", value_parser = parse_total)]
+    pub total: Option<i64>,
     /// Tests that fill a criterion of the rubric, by name, number or tag; may be given several times.
     #[arg(long = "criterion", value_name = "KEY=TEST,…")]
     pub criteria: Vec<CriterionArg>,
@@ -93,6 +100,11 @@ pub struct CheckerArgs {
     /// Processes and threads of a check; 0 for the runner's default.
     #[arg(long, value_name = "N")]
     pub processes: Option<u32>,
+}
+
+/// Parses a checker's total.
+pub fn parse_total(text: &str) -> Result<i64, String> {
+    Some(parse_points(text)?).filter(|total| *total > 0).ok_or_else(|| "the total must be more than 0".into())
 }
 
 fn limit(text: &str) -> Result<Duration, String> {

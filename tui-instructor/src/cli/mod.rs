@@ -47,7 +47,7 @@ pub use announcement::AnnouncementCommand;
 pub use assignment::{AssignmentCommand, SettingsArgs};
 pub use audit::{AuditCommand, AuditFilterArgs};
 pub use bulk::{BulkCommand, HowArgs, RuleArgs};
-pub use checker::{CheckerArgs, CheckerCommand, CriterionArg, ScoresArg, TestsArgs};
+pub use checker::{CheckerArgs, CheckerCommand, CriterionArg, ScoresArg, TestsArgs, parse_total};
 pub use comment::CommentCommand;
 pub use course::{
     CopyCourseArgs, CourseCommand, CreateCourseArgs, ExportCourseArgs, ImportCourseArgs, RetentionArgs,

@@ -1,6 +1,6 @@
 //! `assignment …`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
 use lectern_cli::args::{AssignmentRef, CourseArg};
@@ -13,11 +13,11 @@ use crate::cli::{AssignmentCommand, SettingsArgs};
 
 pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
     match command {
-        AssignmentCommand::Create { assignment, settings, attachments } => {
-            create(&assignment, &settings, &attachments, session).await
+        AssignmentCommand::Create { assignment, settings, starter, attachments } => {
+            create(&assignment, &settings, starter.as_deref(), &attachments, session).await
         }
-        AssignmentCommand::Update { assignment, settings, attachments, reason } => {
-            update(&assignment, &settings, &attachments, reason.reason, session).await
+        AssignmentCommand::Update { assignment, settings, starter, attachments, reason } => {
+            update(&assignment, &settings, starter.as_deref(), &attachments, reason.reason, session).await
         }
         AssignmentCommand::Remove { assignment, reason } => {
             let request = v1::DeleteAssignmentRequest {
@@ -35,36 +35,44 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
 async fn create(
     assignment: &AssignmentRef,
     args: &SettingsArgs,
+    starter: Option<&Path>,
     attachments: &[PathBuf],
     session: &Session,
 ) -> Result<()> {
     let course = course::get(&CourseArg::new(&assignment.course), session).await?;
     let settings = change(args, fresh(&assignment.assignment), &dates::zone(&course.time_zone)?)?;
     let in_group = settings.group.clone();
-    let made = put(assignment, settings, attachments, session).await?;
+    let upload_id = upload(&assignment.course, starter, attachments, session).await?;
+    let made = put(assignment, settings, upload_id.unwrap_or_default(), session).await?;
     assignment::show_settings(&made, session).await?;
     group::tell_if_uncounted(assignment, &in_group, session).await;
     Ok(())
 }
 
-/// Uploads what is handed out: files, and folders with what is in them.
-async fn upload(course: &str, attachments: &[PathBuf], session: &Session) -> Result<String> {
-    let (files, left_out) = folder::handed_out(attachments)?;
+/// Uploads the starter code and the attachments. Returns the upload's id, or `None` if there are neither.
+async fn upload(
+    course: &str,
+    starter: Option<&Path>,
+    attachments: &[PathBuf],
+    session: &Session,
+) -> Result<Option<String>> {
+    if starter.is_none() && attachments.is_empty() {
+        return Ok(None);
+    }
+    let (files, left_out) = folder::handed_out(starter, attachments)?;
     for words in left_out {
         output::note(&words);
     }
-    transfer::upload_named(course, &files, session).await
+    transfer::upload_named(course, &files, session).await.map(Some)
 }
 
 /// Creates an assignment with these settings and attachments.
 pub async fn put(
     assignment: &AssignmentRef,
     settings: v1::AssignmentSettings,
-    attachments: &[PathBuf],
+    attachments_upload_id: String,
     session: &Session,
 ) -> Result<v1::Assignment> {
-    let attachments_upload_id =
-        if attachments.is_empty() { String::new() } else { upload(&assignment.course, attachments, session).await? };
     let request = v1::CreateAssignmentRequest {
         course: assignment.course.clone(),
         slug: assignment.assignment.clone(),
@@ -77,6 +85,7 @@ pub async fn put(
 async fn update(
     assignment: &AssignmentRef,
     args: &SettingsArgs,
+    starter: Option<&Path>,
     attachments: &[PathBuf],
     reason: String,
     session: &Session,
@@ -85,10 +94,7 @@ async fn update(
     let current = assignment::get(assignment, session).await?;
     let due_before = current.settings.as_ref().and_then(|settings| settings.due_at_ms);
     let settings = change(args, current.settings.unwrap_or_default(), &dates::zone(&course.time_zone)?)?;
-    let attachments_upload_id = match attachments {
-        [] => None,
-        files => Some(upload(&assignment.course, files, session).await?),
-    };
+    let attachments_upload_id = upload(&assignment.course, starter, attachments, session).await?;
     let request = v1::UpdateAssignmentRequest {
         course: assignment.course.clone(),
         assignment: assignment.assignment.clone(),

@@ -1,13 +1,17 @@
 //! `checker …`: automatic tests of students' programs.
 
+use std::path::Path;
 use std::time::Duration;
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::bundle::Bundle;
 use lectern_cli::progress::Waiting;
-use lectern_cli::{Error, Result, Session, check, input, json, output, pages, runner, text, transfer};
+use lectern_cli::scratch::Scratch;
+use lectern_cli::{
+    Error, Result, Session, assignment, check, format, input, json, output, pages, runner, text, transfer,
+};
 use lectern_proto::PUBLIC_TESTS;
-use lectern_proto::v1::{self, CheckScores, RerunAction};
+use lectern_proto::v1::{self, CheckScores, RerunAction, TotalSource};
 use serde_json::{Value, json};
 
 use crate::cli::{CheckerArgs, CheckerCommand, ScoresArg, TestsArgs};
@@ -55,8 +59,8 @@ async fn set(
     }
     let before = before.unwrap_or_default();
     let mut settings = changed(args, before.settings.unwrap_or_default()).map_err(Error::usage)?;
+    let solution_max_score = verify(tests, settings.limits, args.allow_setup).await?;
     if let Some(bundle) = &bundle {
-        verify(tests, settings.limits, args.allow_setup).await?;
         let files: Vec<_> = std::iter::once(bundle.file()?).chain(public.as_ref().map(Bundle::public_file)).collect();
         settings.upload_id = transfer::upload_named(&place.course, &files, session).await?;
         settings.has_setup = bundle.has_setup;
@@ -64,7 +68,18 @@ async fn set(
         settings.setup_approved = args.allow_setup && bundle.has_setup;
     }
     let request = request(place, Some(settings), before.version, reason);
-    let set = session.call(request).await?.checker.and_then(|checker| checker.settings).unwrap_or_default();
+    let request = v1::SetCheckerRequest { total: args.total, solution_max_score, ..request };
+    let checker = session.call(request).await?.checker.unwrap_or_default();
+    if args.total.is_some_and(|total| total != checker.total) {
+        return Err(Error::usage("the tests were set, but this server is too old for --total. Ask for an upgrade"));
+    }
+    if before.largest_max_score > 0 && before.total != checker.total {
+        output::note(&format!("note: Existing results keep the old total. To change them: checker rerun {place}"));
+    }
+    if let Some(bundle) = &tests.bundle {
+        warn_about_attached_folder(place, bundle, session).await?;
+    }
+    let set = checker.settings.unwrap_or_default();
     for warning in bundle.iter().flat_map(|bundle| bundle.warnings(set.setup_approved)) {
         output::note(&format!("note: {}", warning.replace("COURSE/ASSIGNMENT", &place.to_string())));
     }
@@ -76,13 +91,35 @@ async fn set(
     show(place, session).await
 }
 
+/// Warns if the tests' folder is attached under its name. Students would edit `starter/main.py`, and the tests run `main.py`.
+async fn warn_about_attached_folder(place: &AssignmentRef, bundle: &Path, session: &Session) -> Result<()> {
+    let Some(name) = bundle.file_name().filter(|_| bundle.is_dir()) else { return Ok(()) };
+    let prefix = format!("{}/", name.to_string_lossy());
+    let attachments = assignment::get(place, session).await?.attachments;
+    if attachments.iter().any(|file| file.name.starts_with(&prefix)) {
+        output::note(&format!(
+            "note: Students get these files in {prefix}, but the tests run at the top of their work. To move the \
+             files there: assignment update {place} --starter {}",
+            bundle.display()
+        ));
+    }
+    Ok(())
+}
+
 /// Tries the tests and the public tests on the solution and the starter code, if a solution is named.
-async fn verify(tests: &TestsArgs, limits: Option<v1::CheckLimits>, allow_setup: bool) -> Result<()> {
-    let Some(solution) = &tests.solution else { return Ok(()) };
-    for bundle in tests.bundle.iter().chain(&tests.public) {
+///
+/// Returns the solution's maximum score, unless the tests have no points.
+async fn verify(tests: &TestsArgs, limits: Option<v1::CheckLimits>, allow_setup: bool) -> Result<Option<i64>> {
+    let Some(solution) = &tests.solution else { return Ok(None) };
+    let scratch = Scratch::new()?;
+    let max_score_file = scratch.path().join("max-score");
+    for (index, bundle) in tests.bundle.iter().chain(&tests.public).enumerate() {
         output::note(&format!("Trying {} on this machine:", bundle.display()));
         let mut command = runner::command("verify", limits);
         command.args(allow_setup.then_some("--allow-setup"));
+        if index == 0 {
+            command.arg("--max-score-file").arg(&max_score_file);
+        }
         if let Some(starter) = &tests.starter {
             command.arg("--starter").arg(starter);
         }
@@ -92,7 +129,8 @@ async fn verify(tests: &TestsArgs, limits: Option<v1::CheckLimits>, allow_setup:
             return Err(Error::local_file("the tests were not set. Correct them, or leave out --solution"));
         }
     }
-    Ok(())
+    let max_score = format::parse_points(input::read_text(&max_score_file)?.trim()).map_err(Error::local_file)?;
+    Ok(Some(max_score).filter(|max_score| *max_score > 0))
 }
 
 /// Makes the request that sets a checker, or with no settings removes it.
@@ -103,7 +141,7 @@ pub fn request(
     reason: String,
 ) -> v1::SetCheckerRequest {
     let AssignmentRef { course, assignment } = place.clone();
-    v1::SetCheckerRequest { course, assignment, settings, base_version, stopped: None, reason }
+    v1::SetCheckerRequest { course, assignment, settings, base_version, reason, ..Default::default() }
 }
 
 /// Changes settings by the options.
@@ -174,6 +212,9 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         lines.push("Public   students can run public tests with `check run`".into());
     }
     lines.push(match settings.scores() {
+        CheckScores::Grade if checker.blocked_by_rubric => {
+            "Scores   change NO grade, because there is a rubric. Name the criteria that tests fill".into()
+        }
         CheckScores::Grade => "Scores   become the grade".into(),
         CheckScores::Criteria => {
             let criterion = |it: &v1::CriterionTests| format!("{} by {}", it.criterion, it.tests.join(", "));
@@ -184,6 +225,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         }
         CheckScores::Shown | CheckScores::Unspecified => "Scores   are shown, and change no grade".into(),
     });
+    lines.extend(describe_total(checker));
     if settings.best_counts {
         lines.push("Counts   the attempt with the best result".into());
     }
@@ -201,11 +243,33 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         "Queue    {} waiting, {} running, {} checked{failed}",
         counts.waiting, counts.running, counts.checked
     ));
+    if counts.failed > 0 {
+        lines.push(
+            "Failed   `checker results` says why. Fix the cause, then run `checker set` and `checker rerun`".into(),
+        );
+    }
     lines.push(match found.runners {
         0 => "Runners  NONE asked for work in the last five minutes".into(),
         runners => format!("Runners  {runners}"),
     });
     lines.extend(found.rerun.as_ref().map(|rerun| format!("Rerun    {}", rerun_in_words(rerun))));
+    lines
+}
+
+/// Describes the total, and says if the tests report another maximum.
+fn describe_total(checker: &v1::Checker) -> Vec<String> {
+    let source = match checker.total_source() {
+        TotalSource::Unspecified => return Vec::new(),
+        _ if checker.total == 0 => return vec!["Total    the largest maximum that the tests report".into()],
+        TotalSource::Instructor => "",
+        TotalSource::Solution => " (the solution's maximum)",
+        TotalSource::Assignment => " (the assignment's points; change it with --total)",
+        TotalSource::Reports => " (the largest maximum that the tests reported)",
+    };
+    let mut lines = vec![format!("Total    {}{source}", text::with_points(checker.total))];
+    if checker.largest_max_score > 0 && checker.largest_max_score != checker.total {
+        lines.push(format!("Worth    the tests report a maximum of {}", text::with_points(checker.largest_max_score)));
+    }
     lines
 }
 
@@ -233,6 +297,9 @@ fn to_json(place: &AssignmentRef, found: &v1::GetCheckerResponse) -> Value {
         json!({
             "version": checker.version, "stopped": checker.stopped, "files": json::files(&checker.files),
             "scores": json::name(settings.scores().as_str_name(), "CHECK_SCORES"), "criteria": criteria,
+            "total": (checker.total > 0).then(|| text::points(checker.total)),
+            "total_source": json::name(checker.total_source().as_str_name(), "TOTAL_SOURCE"),
+            "largest_max_score": text::points(checker.largest_max_score), "blocked_by_rubric": checker.blocked_by_rubric,
             "results_per_day": settings.results_per_day, "best_counts": settings.best_counts,
             "has_setup": settings.has_setup, "setup_approved": settings.setup_approved,
             "limits": {
@@ -260,7 +327,9 @@ async fn results(place: &AssignmentRef, session: &Session) -> Result<()> {
     session.show(json::list("checks", checks.iter().map(check::to_json).collect()), || {
         let rows = checks.iter().map(|it| {
             let student = it.student.clone().unwrap_or_default();
-            vec![student.username, student.name, it.attempt.to_string(), check::standing(it)]
+            let failure =
+                it.failure.lines().next().map(|reason| format!("could not be checked: {}", text::clean(reason)));
+            vec![student.username, student.name, it.attempt.to_string(), failure.unwrap_or_else(|| check::standing(it))]
         });
         text::table(&["username", "name", "attempt", "result"], rows, "Nothing was checked yet.")
     })

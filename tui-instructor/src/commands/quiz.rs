@@ -69,7 +69,7 @@ pub async fn make(
 ) -> Result<v1::SetQuizResponse> {
     let published = settings.published;
     let hidden = v1::AssignmentSettings { published: false, ..settings };
-    if let Err(error) = assignment::put(quiz, hidden.clone(), &[], session).await {
+    if let Err(error) = assignment::put(quiz, hidden.clone(), String::new(), session).await {
         let begun = if error.reason() == "DUPLICATE_NAME" { begun(quiz, &asked, session).await } else { None };
         let Some(v1::Quiz { revision, points_possible, .. }) = begun else { return Err(error) };
         if revision > 0 {

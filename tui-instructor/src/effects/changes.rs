@@ -39,6 +39,8 @@ macro_rules! changes {
             },
             /// Files are uploaded and belong to a new assignment.
             AddAssignment {
+                /// The folder of starter code.
+                starter: Option<PathBuf>,
                 /// The files.
                 files: Vec<PathBuf>,
                 /// The assignment, without the upload.
@@ -46,6 +48,8 @@ macro_rules! changes {
             },
             /// Files are uploaded and replace an assignment's.
             ReplaceAttachments {
+                /// The folder of starter code.
+                starter: Option<PathBuf>,
                 /// The files.
                 files: Vec<PathBuf>,
                 /// The assignment, without the upload.
@@ -104,19 +108,19 @@ macro_rules! changes {
             Ok(match change {
                 $(Change::$name(request) => Made::$name(call_with_key(session, key, request, reply).await?),)*
                 Change::AddMaterial { path, mut request } => {
-                    request.upload_id = env.upload(key, &request.course, &[path], reply).await?;
+                    request.upload_id = env.upload(key, &request.course, None, &[path], reply).await?;
                     Made::CreateMaterial(call_with_key(session, key, request, reply).await?)
                 }
                 Change::ReplaceMaterial { path, mut request } => {
-                    request.upload_id = Some(env.upload(key, &request.course, &[path], reply).await?);
+                    request.upload_id = Some(env.upload(key, &request.course, None, &[path], reply).await?);
                     Made::UpdateMaterial(call_with_key(session, key, request, reply).await?)
                 }
-                Change::AddAssignment { files, mut request } => {
-                    request.attachments_upload_id = env.upload(key, &request.course, &files, reply).await?;
+                Change::AddAssignment { starter, files, mut request } => {
+                    request.attachments_upload_id = env.upload(key, &request.course, starter.as_deref(), &files, reply).await?;
                     Made::CreateAssignment(call_with_key(session, key, request, reply).await?)
                 }
-                Change::ReplaceAttachments { files, mut request } => {
-                    request.attachments_upload_id = Some(env.upload(key, &request.course, &files, reply).await?);
+                Change::ReplaceAttachments { starter, files, mut request } => {
+                    request.attachments_upload_id = Some(env.upload(key, &request.course, starter.as_deref(), &files, reply).await?);
                     Made::UpdateAssignment(call_with_key(session, key, request, reply).await?)
                 }
                 Change::CreateQuiz { hw, settings, asked } => {
@@ -158,7 +162,7 @@ async fn set_tests(
 ) -> Result<Vec<&'static str>, Failure> {
     let packed = tokio::task::spawn_blocking(move || Bundle::open(&tests)).await;
     let bundle = packed.map_err(|error| Failure::local(error.to_string()))??;
-    let upload_id = env.upload(key, &request.course, &[bundle.file()?.path], reply).await?;
+    let upload_id = env.upload(key, &request.course, None, &[bundle.file()?.path], reply).await?;
     if let Some(settings) = &mut request.settings {
         settings.upload_id = upload_id;
         settings.has_setup = bundle.has_setup;

@@ -5,7 +5,7 @@ mod reads;
 mod work;
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
@@ -272,6 +272,7 @@ impl Env {
         &self,
         key: &str,
         course: &str,
+        starter: Option<&Path>,
         paths: &[PathBuf],
         reply: &Reply<Instructor>,
     ) -> Result<String, Failure> {
@@ -279,7 +280,7 @@ impl Env {
         if let Some(upload) = known {
             return Ok(upload);
         }
-        let (files, _) = folder::handed_out(paths)?;
+        let (files, _) = folder::handed_out(starter, paths)?;
         let on_progress = |progress| reply.send_newest(Message::Progress(progress));
         let uploaded = lectern_client::upload_files(self.session.client(), course, &files, &on_progress).await;
         let upload = told(uploaded, reply).await?;

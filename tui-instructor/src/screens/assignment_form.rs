@@ -1,5 +1,7 @@
 //! All settings of an assignment: a new one, or changes of one.
 
+use std::path::PathBuf;
+
 use lectern_cli::format::{parse_points, points};
 use lectern_cli::quiz;
 use lectern_proto::v1;
@@ -9,6 +11,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::course_form::{check_slug, zone_of};
 use super::fields::{Choice, check_number, choice, chosen, listed, number, reason, toggle};
 use super::form::{FormScreen, Refusal};
+use super::import::one_path;
 use crate::commands::assignment::fresh;
 use crate::effects::{Change, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
@@ -26,7 +29,7 @@ pub fn create(course: &str, model: &Model) -> FormScreen {
     let mut fields =
         vec![Field::text("slug", "Short name").required().hint("such as hw1; it never changes").check(check_slug)];
     fields.extend(settings_fields(&fresh(""), model, course));
-    fields.push(files_field(&[]));
+    fields.extend([starter_field(), files_field(&[])]);
     let slug = course.to_owned();
     FormScreen::new("New assignment", "the new assignment", Form::new(fields), move |form| {
         let request = v1::CreateAssignmentRequest {
@@ -35,13 +38,13 @@ pub fn create(course: &str, model: &Model) -> FormScreen {
             settings: Some(settings(form, false)?),
             attachments_upload_id: String::new(),
         };
-        Ok(match form.paths("attachments") {
-            files if files.is_empty() => Change::CreateAssignment(request),
-            files => Change::AddAssignment { files, request },
+        Ok(match (starter(form)?, form.paths("attachments")) {
+            (None, files) if files.is_empty() => Change::CreateAssignment(request),
+            (starter, files) => Change::AddAssignment { starter, files, request },
         }
         .into())
     })
-    .files(&["attachments"])
+    .files(&["attachments", "starter"])
     .note("To make a quiz, press b for the question bank, select questions with m, then press z.")
     .zone(zone_of(course, model))
     .done(|made, cx| {
@@ -58,7 +61,7 @@ pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
     // The cluster names the set by its id; people know its name.
     let before = v1::AssignmentSettings { team_set: assignment.team_set.clone(), ..before };
     let mut fields = settings_fields(&before, model, &assignment.course_slug);
-    fields.push(files_field(&assignment.attachments));
+    fields.extend([starter_field(), files_field(&assignment.attachments)]);
     fields.push(reason());
     let (assignment, is_quiz) = (assignment.clone(), quiz::is_quiz(assignment));
     let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
@@ -73,13 +76,13 @@ pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
             reason: form.text("reason"),
             revision: assignment.revision,
         };
-        Ok(match form.paths("attachments") {
-            files if files.is_empty() => Change::UpdateAssignment(request),
-            files => Change::ReplaceAttachments { files, request },
+        Ok(match (starter(form)?, form.paths("attachments")) {
+            (None, files) if files.is_empty() => Change::UpdateAssignment(request),
+            (starter, files) => Change::ReplaceAttachments { starter, files, request },
         }
         .into())
     })
-    .files(&["attachments"])
+    .files(&["attachments", "starter"])
     .about(Read::Assignment(hw), |message, _, model| {
         let Message::Assignment(Ok(now)) = message else { return None };
         Some(edit(now, model))
@@ -159,6 +162,15 @@ fn files_field(attached: &[v1::FileRef]) -> Field {
         format!("in the place of {}; empty: they stay", names.join(", "))
     };
     Field::paths("attachments", "Files").hint(hint)
+}
+
+fn starter_field() -> Field {
+    Field::paths("starter", "Starter folder").hint("its files go to the top, and replace all attached files")
+}
+
+/// Returns the folder of starter code, if one is named.
+fn starter(form: &Form) -> Result<Option<PathBuf>, Refusal> {
+    if form.paths("starter").is_empty() { Ok(None) } else { one_path(form, "starter").map(Some) }
 }
 
 /// Returns whether groups have weights in a course: then work in no group counts for nothing.

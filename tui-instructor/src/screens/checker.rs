@@ -1,6 +1,7 @@
 //! The automatic tests of an assignment: their settings, the queue, and a switch for when a test is wrong.
 
 use crossterm::event::MouseEvent;
+use lectern_cli::format::points;
 use lectern_proto::v1::{self, CheckScores};
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
 use lectern_tui_kit::confirmed_change::ConfirmedChange;
@@ -19,7 +20,7 @@ use super::fields::{Choice, check_number, choice, chosen, number, reason, toggle
 use super::form::{FormScreen, Refusal};
 use super::import::one_path;
 use crate::actions::{self, DELETE, EDIT, STOP};
-use crate::cli::CriterionArg;
+use crate::cli::{CriterionArg, parse_total};
 use crate::commands::checker;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
@@ -196,9 +197,18 @@ fn form(hw: &AssignmentRef, known: Option<v1::Checker>, model: &Model) -> FormSc
         tests.hint("a zip or a folder; empty: they stay")
     };
     let shown = if settings.results_per_day == 0 { String::new() } else { settings.results_per_day.to_string() };
+    let total = if before.total == 0 { String::new() } else { points(before.total) };
     let mut fields = vec![
         tests,
         choice("scores", "Scores", &SCORES, settings.scores()),
+        Field::text("total", "Total")
+            .value(&total)
+            .hint(if is_new {
+                "the score that earns all points; empty: the assignment's"
+            } else {
+                "the score that earns all points"
+            })
+            .check(|typed| parse_total(typed).map(drop)),
         Field::text("criteria", "Criteria")
             .value(&criteria_in_words(&settings.criteria))
             .hint("tests that fill the rubric, such as: style=pep8,names; right=hours"),
@@ -224,6 +234,8 @@ fn form(hw: &AssignmentRef, known: Option<v1::Checker>, model: &Model) -> FormSc
             ..typed(form, &settings)?
         };
         let request = checker::request(&place, Some(settings), version, form.text("reason"));
+        let total = parse_total(&form.text("total")).ok().filter(|total| *total != before.total);
+        let request = v1::SetCheckerRequest { total, ..request };
         Ok(match form.paths("tests") {
             paths if paths.is_empty() => Change::SetChecker(request),
             _ => Change::SetTests { tests: one_path(form, "tests")?, request },

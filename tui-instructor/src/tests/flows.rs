@@ -150,13 +150,17 @@ fn files_are_attached_to_an_assignment_or_take_the_place_of_its_own() {
     keys(&mut program, &mut fake, "shift-tab shift-tab");
     program.type_text("start.py 'my data.csv'");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::AddAssignment { files, request }) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let Some(Change::AddAssignment { files, request, .. }) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!(request.slug, "hw4");
     assert_eq!(*files, [PathBuf::from("start.py"), PathBuf::from("my data.csv")]);
     keys(&mut program, &mut fake, "e shift-tab shift-tab");
     program.type_text("start.py");
     keys(&mut program, &mut fake, "ctrl-s");
     assert!(matches!(fake.changes.last(), Some(Change::ReplaceAttachments { files, .. }) if files.len() == 1));
+    keys(&mut program, &mut fake, "e shift-tab shift-tab shift-tab");
+    program.type_text("starter");
+    keys(&mut program, &mut fake, "ctrl-s");
+    assert!(matches!(fake.changes.last(), Some(Change::ReplaceAttachments { starter: Some(_), .. })));
 }
 
 #[test]

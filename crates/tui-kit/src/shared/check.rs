@@ -12,9 +12,11 @@ pub fn standing(check: &v1::Check, look: &RenderContext) -> Span<'static> {
     let theme = look.theme;
     let style = match (check.state(), &check.report) {
         (CheckState::Failed, _) => theme.warn,
-        (_, Some(report)) if report.tests.iter().all(|test| test.passed) => theme.good,
-        (_, Some(_)) => theme.text,
-        _ => theme.info,
+        _ if !check::has_score(check) => theme.info,
+        (_, Some(report)) if report.score >= report.max_score && report.tests.iter().all(|test| test.passed) => {
+            theme.good
+        }
+        _ => theme.text,
     };
     Span::styled(format!("tests: {}", text::clean(&check::standing(check))), style)
 }

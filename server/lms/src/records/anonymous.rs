@@ -11,7 +11,8 @@
 use lectern_fingerprint::has_no_spaces;
 use lectern_proto::internal::v1::{AssignmentRecord, AuditRecord, FileRecord, SubmissionRecord};
 use lectern_proto::v1::{
-    AssignmentSettings, EnrollmentType, FileRef, PersonRef, Pledge, Submission, SubmissionSummary, SubmissionType, Team,
+    AssignmentSettings, Check, EnrollmentType, FileRef, PersonRef, Pledge, Submission, SubmissionSummary,
+    SubmissionType, Team,
 };
 use unicode_normalization::{
     UnicodeNormalization as _,
@@ -23,7 +24,7 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::assignment_settings::takes;
 use crate::records::{assignment_counts, lateness, receipt_key, submission, team};
-use crate::store::keys::{key1, key2};
+use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
@@ -177,6 +178,41 @@ pub(crate) fn files(
         }
     }
     Ok(files)
+}
+
+/// Removes a student's names from every text of a check, if the caller must not know them. Tests print file names, and
+/// programs print their authors.
+pub(crate) fn redact_check(
+    view: &View<'_>,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    check: &mut Check,
+) -> StoreResult<()> {
+    if !hides(view, assignment, user_id) {
+        return Ok(());
+    }
+    // The id is a digest of the file names, so it would confirm a guess.
+    check.check_id.clear();
+    let mut texts = vec![&mut check.failure];
+    if let Some(report) = &mut check.report {
+        texts.extend([&mut report.output, &mut report.log, &mut report.limit]);
+        for test in &mut report.tests {
+            texts.extend([&mut test.name, &mut test.number, &mut test.output]);
+            texts.extend(&mut test.tags);
+        }
+    }
+    texts.retain(|text| !text.is_empty());
+    if texts.is_empty() {
+        return Ok(());
+    }
+    let key = key3(&assignment.assignment_id, user_id, check.attempt);
+    let file_ids = view.store.record(tables::Submissions, &key)?.unwrap_or_default().file_ids;
+    let first = file_ids.first().map(|id| view.store.record(tables::Files, &key1(id))).transpose()?.flatten();
+    let names = Names::of(view.store, assignment, user_id, first.as_ref())?;
+    for text in texts {
+        *text = names.removed_from(text);
+    }
+    Ok(())
 }
 
 /// Files that are announced, and on their way.

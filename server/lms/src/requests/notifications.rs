@@ -4,6 +4,7 @@
 //! What happened stands in the records already, with its time. All that is kept is when somebody read of it, and something is unread
 //! while it is newer than that. What is older than [`KEPT_MS`] is no news to anybody.
 
+mod checkers;
 pub(crate) mod fresh;
 
 use std::collections::BTreeMap;
@@ -197,7 +198,7 @@ fn of_student(view: &View<'_>, access: &CourseAccess, assignments: &[AssignmentR
     Ok(found)
 }
 
-/// Returns what somebody of the staff was given to grade, and whether the course's work is deleted soon.
+/// Returns what somebody of the staff was given to grade, problems of checkers, and whether the course's work is deleted soon.
 fn of_grader(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
     let (course_id, mut found) = (&access.course.course_id, Vec::new());
     for given in graders::given(view.store, course_id, view.actor.user_id())? {
@@ -211,6 +212,7 @@ fn of_grader(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>
         });
     }
     found.extend(retention::notice(view, access)?);
+    found.extend(checkers::problems(view, access)?);
     latest(view, found)
 }
 
@@ -283,6 +285,8 @@ fn word(kind: NotificationKind) -> &'static str {
         NotificationKind::Material => "material",
         NotificationKind::Announcement => "announcement",
         NotificationKind::Deletion => "deletion",
+        NotificationKind::CheckFailed => "check-failed",
+        NotificationKind::CheckerTotal => "checker-total",
         NotificationKind::Message | NotificationKind::Unspecified => "thread",
     }
 }

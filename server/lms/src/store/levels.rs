@@ -46,12 +46,15 @@ pub const SSH: u32 = 9;
 pub const PUBLISHED_ANSWERS: u32 = 9;
 /// From here on the hash chain has a chunk by its digest.
 pub const CHUNKS_BY_DIGEST: u32 = 9;
+/// From here on a checker has a fixed total, and instructors are notified when checks fail.
+pub const CHECKER_TOTALS: u32 = 10;
 /// The newest level that this domain knows.
 pub const NEWEST: u32 = 10;
 
 /// Returns the level below which a command must not be proposed.
 pub fn needed(body: &Body) -> u32 {
     match body {
+        Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
         Body::CorrectTime(_) => CONFIRMED_TIME,
         Body::SignInWithClaims(_) => IDENTITY_PROVIDERS,
         _ if is_of_typed_answers(body) => TYPED_ANSWERS,

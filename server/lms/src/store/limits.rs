@@ -68,6 +68,8 @@ pub const PAGE_ROWS: usize = 50;
 pub const MAX_PAGE_ROWS: usize = 500;
 /// Points of an assignment and scores, in ten-thousandths: a million points.
 pub const MAX_POINTS: i64 = 1_000_000 * lectern_proto::POINT;
+/// The maximum number of tests that a result keeps.
+pub const TESTS_PER_REPORT: usize = 1_000;
 /// Modules of a course.
 pub const MODULES_PER_COURSE: usize = 500;
 /// Materials of a course.

@@ -56,6 +56,8 @@ pub fn checker() -> v1::GetCheckerResponse {
     let checker = v1::Checker {
         version: 2,
         settings: Some(settings),
+        total: 10 * lectern_proto::POINT,
+        total_source: v1::TotalSource::Assignment.into(),
         files: vec![file],
         set_at_ms: NOW,
         set_by: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),

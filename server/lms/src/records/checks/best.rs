@@ -5,7 +5,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, SubmissionRecord};
 use lectern_proto::v1::CheckState;
 
 use crate::records::assignment::points_possible;
-use crate::records::checks::{attempt_in, check, checker};
+use crate::records::checks::{attempt_in, check, checker, total};
 use crate::records::lateness;
 use crate::store::keys::{key1, key2, key3};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables};
@@ -29,7 +29,7 @@ pub(crate) fn attempt(store: &dyn Store, assignment_id: &str, user_id: &str) -> 
     let mut results = Vec::new();
     for (key, row) in rows {
         let check = check(store, &row.check_id)?.filter(|check| check.state() == CheckState::Checked);
-        let share = check.and_then(|check| points::share(check.score, check.max_score, possible));
+        let share = check.and_then(|check| points::share(check.score, total::of_check(&check), possible));
         results.extend(share.map(|points| (points, attempt_in(&key).1)));
     }
     results.sort_unstable_by(|one, other| other.cmp(one));

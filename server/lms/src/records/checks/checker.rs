@@ -63,6 +63,7 @@ pub(crate) fn to_runner(
         assignment_id: assignment.assignment_id.clone(),
         version: of.version,
         settings: of.settings.clone(),
+        total: of.total,
         files: file::file_refs(store, &file_ids(store, &assignment.assignment_id, of)?)?,
         ..v1::Checker::default()
     })

@@ -4,6 +4,7 @@ pub(crate) mod best;
 pub(crate) mod checker;
 pub(crate) mod queue;
 pub(crate) mod shown;
+pub(crate) mod total;
 pub(crate) mod work;
 
 use lectern_proto::internal::v1::{CheckRecord, CheckedAttemptRecord};

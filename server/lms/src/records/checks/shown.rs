@@ -53,12 +53,19 @@ impl Reader {
             }
     }
 
-    /// Takes out of a report what is not for this reader; returns how many tests that are. The score is then that of the others.
-    pub(crate) fn take_out(self, report: &mut CheckReport) -> u32 {
+    /// Removes the tests that this reader may not see, and returns their number.
+    ///
+    /// A reader who sees all tests gets the score out of `total`. Others get the sum of the remaining tests.
+    pub(crate) fn take_out(self, report: &mut CheckReport, total: i64) -> u32 {
         let all = report.tests.len();
+        // Release 0.2 dropped the tests over the limit, and they may have been hidden.
+        let is_cut = all == limits::TESTS_PER_REPORT
+            && (report.tests.iter().map(|test| test.max_score).sum::<i64>() < report.max_score
+                || report.tests.iter().map(|test| test.score).sum::<i64>() < report.score);
         report.tests.retain(|test| self.sees(test.visibility()));
         let hidden = all - report.tests.len();
-        if hidden > 0 {
+        report.max_score = total;
+        if hidden > 0 || (is_cut && !self.is_grader) {
             report.score = report.tests.iter().map(|test| test.score).sum();
             report.max_score = report.tests.iter().map(|test| test.max_score).sum();
         }
@@ -139,7 +146,7 @@ mod tests {
             (Reader { is_grader: true, ..student }, vec!["open", "due", "graded", "hidden"], 4),
         ] {
             let mut seen = report.clone();
-            let hidden = reader.take_out(&mut seen);
+            let hidden = reader.take_out(&mut seen, 8);
             assert_eq!(seen.tests.iter().map(|test| &*test.name).collect::<Vec<_>>(), names);
             assert_eq!((seen.score, hidden as usize, seen.log.is_empty()), (score, 4 - names.len(), !reader.is_grader));
         }

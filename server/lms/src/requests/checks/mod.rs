@@ -19,8 +19,12 @@ pub(crate) use settings::set_checker;
 #[cfg(test)]
 mod fixture;
 #[cfg(test)]
+mod privacy_tests;
+#[cfg(test)]
 mod public_tests;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod total_tests;
 #[cfg(test)]
 mod turns_tests;

@@ -1,5 +1,7 @@
 //! The size of reports. They travel through the log, which a class whose programs print without end must not fill.
 
+use std::collections::BTreeMap;
+
 use lectern_proto::v1::{CheckReport, ReportCheckRequest, TestResult};
 use prost::Message as _;
 
@@ -13,8 +15,8 @@ const TEXT_BYTES: usize = 256 * 1024;
 const ONE_TEXT_BYTES: usize = 64 * 1024;
 /// A whole report in the log, names of tests included.
 const REPORT_BYTES: usize = 1024 * 1024;
-/// Tests that are kept.
-const TESTS: usize = 1_000;
+/// The number of values of `TestVisibility`.
+const VISIBILITIES: usize = 5;
 /// The name of a test, and its number or a tag.
 const NAME_BYTES: usize = 200;
 const LABEL_BYTES: usize = 40;
@@ -41,7 +43,7 @@ pub(crate) fn reason(failure: &str) -> &str {
 pub fn shorten(request: &mut ReportCheckRequest) {
     request.failure.truncate(reason(&request.failure).len());
     let Some(report) = &mut request.report else { return };
-    report.tests.truncate(TESTS);
+    merge_excess(&mut report.tests);
     report.tests.iter_mut().for_each(shorten_labels);
     (report.score, report.max_score) = (points(report.score).max(0), points(report.max_score).max(0));
     cut(&mut report.limit, NAME_BYTES);
@@ -56,6 +58,24 @@ pub fn shorten(request: &mut ReportCheckRequest) {
             text.extend(["\n[", &*missing.to_string(), " more bytes were cut]"]);
         }
     }
+}
+
+/// Replaces the tests over the limit by one test for each visibility, so that hidden points stay hidden.
+fn merge_excess(tests: &mut Vec<TestResult>) {
+    if tests.len() <= limits::TESTS_PER_REPORT {
+        return;
+    }
+    let mut merged = BTreeMap::new();
+    for test in tests.split_off(limits::TESTS_PER_REPORT - VISIBILITIES) {
+        let visibility = i32::from(test.visibility());
+        let empty = || (0, TestResult { passed: true, visibility, ..TestResult::default() });
+        let (count, sum) = merged.entry(visibility).or_insert_with(empty);
+        *count += 1_usize;
+        sum.score = sum.score.saturating_add(test.score);
+        sum.max_score = sum.max_score.saturating_add(test.max_score);
+        sum.passed &= test.passed;
+    }
+    tests.extend(merged.into_values().map(|(count, sum)| TestResult { name: format!("Other tests ({count})"), ..sum }));
 }
 
 fn points(score: i64) -> i64 {

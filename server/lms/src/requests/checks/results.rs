@@ -6,7 +6,7 @@ use lectern_proto::v1::{self, CheckReport, CheckState};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::checks::shown::{self, Reader};
-use crate::records::checks::{attempt_in, check, checker, of_attempt, queue};
+use crate::records::checks::{attempt_in, check, checker, of_attempt, queue, total};
 use crate::records::{anonymous, assignment, submission};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
@@ -46,12 +46,13 @@ pub fn get_check(view: &View<'_>, request: &v1::GetCheckRequest) -> Result<v1::G
             if shown.shown_at_ms.is_none() {
                 let report = view.store.record(tables::CheckReports, &key1(&record.check_id))?;
                 let mut report = report.and_then(|report| report.report).unwrap_or_default();
-                shown.hidden_tests = reader.take_out(&mut report);
+                shown.hidden_tests = reader.take_out(&mut report, total::of_check(&record));
                 shown.report = Some(report);
             }
         }
         CheckState::Running | CheckState::Failed | CheckState::Unspecified => {}
     }
+    anonymous::redact_check(view, &assignment, &user_id, &mut shown)?;
     Ok(v1::GetCheckResponse { check: Some(shown) })
 }
 
@@ -64,7 +65,7 @@ fn summary(
     row: &CheckedAttemptRecord,
     check: &CheckRecord,
 ) -> Result<v1::Check> {
-    let (score, max_score) = (check.score, check.max_score);
+    let (score, max_score) = (check.score, total::of_check(check));
     let is_scored = access.is_staff() && check.state() == CheckState::Checked;
     let last = check.tries.last().filter(|_| access.is_staff() && check.state() == CheckState::Failed);
     let reason = |reason: &str| if reason.is_empty() { LOST.to_owned() } else { reason.to_owned() };
@@ -95,7 +96,9 @@ pub fn list_checks(view: &View<'_>, request: &v1::ListChecksRequest) -> Result<v
             |check: &CheckRecord| request.state() == CheckState::Unspecified || request.state() == check.state();
         match check(view.store, &row.check_id)?.filter(is_wanted) {
             Some(check) if access.sees_user(view.store, &user_id)? => {
-                summary(view, &access, &assignment, (&user_id, attempt), row, &check).map(Some)
+                let mut shown = summary(view, &access, &assignment, (&user_id, attempt), row, &check)?;
+                anonymous::redact_check(view, &assignment, &user_id, &mut shown)?;
+                Ok(Some(shown))
             }
             _ => Ok(None),
         }

@@ -9,14 +9,15 @@ use lectern_proto::v1::{self, CheckScores, CheckerSettings, EventKind, Submissio
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment_settings::takes;
-use crate::records::checks::checker;
+use crate::records::checks::{checker, total};
 use crate::records::{assignment, file, rubric};
 use crate::requests::checks::{reruns, runners};
 use crate::requests::uploads;
 use crate::rules::checks::leases::MAX_WALL_SECONDS;
-use crate::rules::checks::{bundle, walk};
+use crate::rules::checks::{bundle, totals, walk};
 use crate::rules::{audit, stored_files};
 use crate::store::keys::{key1, key2};
+use crate::store::levels::CHECKER_TOTALS;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{Value, because, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables, validate};
@@ -35,7 +36,7 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
     check_revision(u64::from(request.base_version), current.into(), || Ok(because::checker_changed(&slug, &current)))?;
     let (checker, change) = match (&request.settings, request.stopped) {
         (Some(_), Some(_)) => return refuse(because::stopping_changes_no_settings()),
-        (Some(settings), None) => set(tx, &access, &assignment, before.as_ref(), settings)?,
+        (Some(settings), None) => set(tx, &access, &assignment, before.as_ref(), settings, request)?,
         (None, stopped) => {
             let Some(before) = before.filter(|before| !before.removed) else {
                 return refuse(because::no_checker(&slug));
@@ -104,6 +105,7 @@ fn set(
     assignment: &AssignmentRecord,
     before: Option<&CheckerRecord>,
     wanted: &CheckerSettings,
+    request: &v1::SetCheckerRequest,
 ) -> Result<(CheckerRecord, Words)> {
     let assignment_id = &*assignment.assignment_id;
     let last = match before {
@@ -140,7 +142,12 @@ fn set(
         assignment_id: assignment_id.into(),
         ..CheckerRecord::default()
     });
+    let previous = before.filter(|before| !before.removed).map(|_| &last);
+    let (total, total_source) = totals::for_version(tx, assignment, previous, request)?;
+    let has_totals = tx.context.feature_level >= CHECKER_TOTALS;
+    let sets_total = has_totals && request.total.or(request.solution_max_score).is_some();
     if wanted.upload_id.is_empty()
+        && !sets_total
         && !of.removed
         && settings.setup_approved != is_approved
         && last.settings.as_ref() == Some(&approval_alone)
@@ -161,10 +168,13 @@ fn set(
         open: 0,
         set_at_ms: tx.now_ms(),
         set_by_user_id: tx.actor.user_id().into(),
+        total,
+        total_source: total_source.into(),
+        largest_max_score: (is_new && has_totals).then_some(0),
     };
     tx.put(tables::CheckerVersions, key2(assignment_id, version), &record);
     approve_all(tx, assignment_id, record.bundle, approved)?;
-    Ok((CheckerRecord { version, removed: false, ..of }, trail::version(&version)))
+    Ok((CheckerRecord { version, removed: false, total_exceeded_at_ms: None, ..of }, trail::version(&version)))
 }
 
 /// An approval is of files: work may wait for an earlier version that has the same ones.
@@ -273,11 +283,18 @@ fn to_proto(
     let whole = checker::to_runner(store, &access.course.slug, assignment, &newest)?;
     if access.is_staff() {
         let set_by = Some(lookup::person(store, &newest.set_by_user_id)?);
-        return Ok(v1::Checker { stopped: of.stopped, set_at_ms: newest.set_at_ms, set_by, ..whole });
+        let mut checker = v1::Checker { stopped: of.stopped, set_at_ms: newest.set_at_ms, set_by, ..whole };
+        if store.feature_level()? >= CHECKER_TOTALS {
+            checker.largest_max_score = total::largest_max_score(store, &assignment.assignment_id, &newest)?;
+            checker.total = total::of_version(&newest, checker.largest_max_score);
+            checker.set_total_source(total::source(&newest));
+            checker.blocked_by_rubric = assignment.rubric && checker::settings(&newest).scores() == CheckScores::Grade;
+        }
+        return Ok(checker);
     }
     let CheckerSettings { limits, results_per_day, best_counts, .. } = whole.settings.unwrap_or_default();
     let settings = CheckerSettings { limits, results_per_day, best_counts, ..CheckerSettings::default() };
     let is_open = assignment::is_open_to(view, access, assignment)?;
     let files = whole.files.into_iter().filter(|file| is_open && file.name == PUBLIC_TESTS).collect();
-    Ok(v1::Checker { stopped: of.stopped, settings: Some(settings), files, ..whole })
+    Ok(v1::Checker { stopped: of.stopped, settings: Some(settings), files, total: 0, ..whole })
 }

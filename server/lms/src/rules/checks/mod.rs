@@ -23,4 +23,5 @@ pub(crate) mod place;
 pub(crate) mod removal;
 pub(crate) mod rerun;
 pub(crate) mod scores;
+pub(crate) mod totals;
 pub(crate) mod walk;

@@ -9,9 +9,10 @@ use prost::Message as _;
 
 use crate::access::context::{Audience, Tx};
 use crate::records::checks::{attempt_in, check, of_attempt};
-use crate::rules::checks::{bundle, leases, place, rerun, scores};
+use crate::rules::checks::{bundle, leases, place, rerun, scores, totals};
 use crate::rules::{schedule, usage};
 use crate::store::keys::{key1, key2, key3};
+use crate::store::levels::CHECKER_TOTALS;
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
 
@@ -27,10 +28,13 @@ pub(crate) fn end(tx: &mut Tx<'_, '_>, before: &CheckRecord, report: Option<&Che
     check.set_state(if report.is_some() { CheckState::Checked } else { CheckState::Failed });
     if let Some(report) = report {
         (check.score, check.max_score) = (report.score, report.max_score);
+        check.total = totals::for_result(tx, &check)?;
         check.ended_by_lease_id = before.lease.as_ref().map(|lease| lease.lease_id.clone()).unwrap_or_default();
         let record = CheckReportRecord { report: Some(report.clone()) };
         usage::add_text(tx, &check.course_id, None, record.encoded_len())?;
         tx.put(tables::CheckReports, key1(&check.check_id), &record);
+    } else if check.attempts > 0 && tx.context.feature_level >= CHECKER_TOTALS {
+        place::notify_instructors(tx, &check, |checker| checker.failed_at_ms = check.ended_at_ms)?;
     }
     place::put(tx, Some(before), &check);
     place::count(tx, &check.assignment_id, check.attempts, (before.state(), check.state()))?;

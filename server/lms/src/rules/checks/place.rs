@@ -1,9 +1,9 @@
 //! Storing checks, with their places in the queue and the counts of their assignment.
 
 use lectern_proto::internal::v1::{CheckRecord, CheckerRecord, CheckerVersionRecord, SubmissionRecord};
-use lectern_proto::v1::{CheckCounts, CheckState};
+use lectern_proto::v1::{CheckCounts, CheckState, EventKind};
 
-use crate::access::context::Tx;
+use crate::access::context::{Audience, Tx};
 use crate::records::checks::{check, queue, work};
 use crate::records::submission;
 use crate::rules::checks::bundle;
@@ -79,6 +79,16 @@ pub(crate) fn change_checker(
         tx.put(tables::Checkers, key, &checker);
     }
     Ok(())
+}
+
+/// Changes the checker of a check in a way that instructors get a notification about.
+pub(crate) fn notify_instructors(
+    tx: &mut Tx<'_, '_>,
+    check: &CheckRecord,
+    change: impl FnOnce(&mut CheckerRecord),
+) -> StoreResult<()> {
+    tx.event(EventKind::Assignment, &check.course_id, &check.assignment_id, Audience::Staff);
+    change_checker(tx, &check.assignment_id, change)
 }
 
 /// Counts attempts whose check is in another state now; unspecified where they have none.

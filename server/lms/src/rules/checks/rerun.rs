@@ -6,7 +6,7 @@ use lectern_proto::internal::v1::{CheckRecord, CheckedAttemptRecord};
 use lectern_proto::v1::CheckState;
 
 use crate::access::context::Tx;
-use crate::records::checks::{check, has_ended};
+use crate::records::checks::{check, has_ended, total};
 use crate::rules::checks::place;
 use crate::store::StoreResult;
 
@@ -31,7 +31,7 @@ pub(crate) fn count(tx: &mut Tx<'_, '_>, assignment_id: &str, row: &mut CheckedA
 
 /// Compares the shares of all points that two results give; no result gives none.
 fn compare(new: &CheckRecord, old: Option<&CheckRecord>) -> Ordering {
-    let share = |check: &CheckRecord| (i128::from(check.score), i128::from(check.max_score.max(1)));
+    let share = |check: &CheckRecord| (i128::from(check.score), i128::from(total::of_check(check).max(1)));
     let ((new, of_new), (old, of_old)) = (share(new), old.map_or((0, 1), share));
     (new * of_old).cmp(&(old * of_new))
 }

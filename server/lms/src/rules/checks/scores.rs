@@ -5,12 +5,12 @@
 use std::collections::BTreeMap;
 
 use lectern_grading::points;
-use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CourseRecord, Words};
-use lectern_proto::v1::{CheckScores, CheckState, CheckerSettings, CountsBecause, EventKind, PersonRef, TestResult};
+use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckerVersionRecord, CourseRecord, Words};
+use lectern_proto::v1::{CheckScores, CheckState, CountsBecause, EventKind, PersonRef, TestResult, TotalSource};
 
 use crate::access::context::{Audience, Tx};
 use crate::records::assignment::points_possible;
-use crate::records::checks::{best, check, checker, of_attempt};
+use crate::records::checks::{best, check, checker, of_attempt, total};
 use crate::records::{effective_attempt, grade, rubric};
 use crate::rules::checks::marks;
 use crate::rules::grading::{self, Given};
@@ -46,22 +46,30 @@ pub(crate) fn settle(
         return Ok(());
     }
     let version = result.as_ref().map_or(of.version, |result| result.version);
-    let settings = checker::settings(&checker::version(&*tx.store, assignment_id, version)?);
+    let version = checker::version(&*tx.store, assignment_id, version)?;
+    let settings = checker::settings(&version);
     let work = Work {
         course,
         assignment,
         student: lookup::person(&*tx.store, user_id)?,
         attempt,
-        reason: trail::checked_by(&version),
+        reason: trail::checked_by(&version.version),
     };
     let gives = |scores: CheckScores| result.as_ref().filter(|_| settings.scores() == scores);
     if let Some(result) = gives(CheckScores::Criteria) {
-        return marks::fill(tx, &work, &criteria(tx, assignment, &settings, result)?);
+        return marks::fill(tx, &work, &criteria(tx, assignment, &version, result)?);
     }
     marks::fill(tx, &work, &BTreeMap::new())?;
-    let score = gives(CheckScores::Grade)
-        .and_then(|result| points::share(result.score, result.max_score, points_possible(assignment)));
-    give(tx, &work, score.map(|score| score.min(grade::most_points(assignment))))
+    let Some(result) = gives(CheckScores::Grade) else { return give(tx, &work, None, false) };
+    // Results from before totals keep the grades that they had.
+    let has_total = result.total > 0;
+    let is_other_scale = version.total_source() == TotalSource::Assignment && result.total > version.total;
+    if has_total && (assignment.rubric || is_other_scale) {
+        return Ok(());
+    }
+    let score = points::share(result.score, total::of_check(result), points_possible(assignment));
+    let is_partial = (1..result.total).contains(&result.max_score);
+    give(tx, &work, score.map(|score| score.min(grade::most_points(assignment))), is_partial)
 }
 
 /// Returns the attempt that counts, which may be another one by now: where the best result counts, or did until now.
@@ -81,25 +89,35 @@ fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: 
     Ok(what_counts::settle(tx, assignment, user_id, record)?.1.counted.attempt)
 }
 
-/// Returns what tests give for the criteria that they fill.
+/// Returns the points that tests give for the criteria that they fill. If tests are missing, a person has to score them.
 fn criteria(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    settings: &CheckerSettings,
+    version: &CheckerVersionRecord,
     result: &CheckRecord,
 ) -> StoreResult<BTreeMap<String, i64>> {
+    let has_total = result.total > 0;
+    let is_default_total = has_total && version.total_source() == TotalSource::Assignment;
+    if !is_default_total && result.max_score < result.total {
+        return Ok(BTreeMap::new());
+    }
+    let settings = checker::settings(version);
     let report = tx.store.record(tables::CheckReports, &key1(&result.check_id))?;
     let tests = report.and_then(|report| report.report).unwrap_or_default().tests;
     let rubric = rubric::record(&*tx.store, assignment)?;
     let mut given = BTreeMap::new();
     for criterion in &rubric.criteria {
         let Some(of) = settings.criteria.iter().find(|it| it.criterion == criterion.key) else { continue };
-        let is_meant = |test: &&TestResult| {
-            of.tests.iter().any(|name| *name == test.name || *name == test.number || test.tags.contains(name))
-        };
-        let meant = tests.iter().filter(is_meant);
+        let is_named =
+            |test: &TestResult, name: &String| *name == test.name || *name == test.number || test.tags.contains(name);
+        if has_total && !of.tests.iter().all(|name| tests.iter().any(|test| is_named(test, name))) {
+            continue;
+        }
+        let meant = tests.iter().filter(|test| of.tests.iter().any(|name| is_named(test, name)));
         let (score, possible) =
             meant.fold((0, 0), |(score, possible), test| (score + test.score, possible + test.max_score));
+        // Nobody has said what all tests are worth, so the ones that ran are never scaled up.
+        let possible = if is_default_total && possible > 0 { criterion.points.max(possible) } else { possible };
         let points = points::share(score, possible, criterion.points);
         given.extend(points.map(|points| (criterion.key.clone(), points.min(criterion.points))));
     }
@@ -107,7 +125,9 @@ fn criteria(
 }
 
 /// Enters a score as the grade, or takes the checker's own away from an attempt that has none any more.
-fn give(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>) -> Result<()> {
+///
+/// If `is_partial`, the tests that ran are worth less than the total, and the work stays in the grading queue.
+fn give(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partial: bool) -> Result<()> {
     let (assignment, user_id) = (work.assignment, &*work.student.user_id);
     let before = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
     if before.as_ref().is_some_and(|before| !grade::is_by_nobody(before)) {
@@ -133,7 +153,7 @@ fn give(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>) -> Result<()> 
                 reason: &work.reason,
             };
             grading::enter(tx, work.course, assignment, &work.student, given, before.as_ref())?;
-            Ok(counts::set_needs_grading(tx, assignment, user_id, false)?)
+            Ok(counts::set_needs_grading(tx, assignment, user_id, is_partial)?)
         }
     }
 }

@@ -18,6 +18,7 @@ refusals! {
     stopping_changes_no_settings() InvalidArgument: "a checker is stopped and started without new settings",
         "leave the settings out";
     check_takes_too_long(most) InvalidArgument: "a check can take at most {most} seconds";
+    bad_checker_total(most) InvalidArgument: "a checker's total must be more than 0 and at most {most}";
     unknown_check_scores() InvalidArgument: "this release doesn't know this use of the scores";
     no_rubric_for_tests(slug) WrongState: "`{slug}` has no rubric whose criteria the tests could fill",
         "set the rubric first";

@@ -1,0 +1,176 @@
+//! Tells a checker's missing tools and failed downloads from a student's mistakes.
+//!
+//! Students control the output and the exit codes of their run, so neither is evidence. These are:
+//!
+//! 1. The programs that the checker's scripts name ([`needs`]) are looked up in a sandbox without a submission.
+//! 2. Each missing program gets a stand-in, which records that it was started. Dead branches thus don't count.
+//! 3. A [`trial`] run on empty files finds failed downloads, and missing tools that other programs start.
+//!
+//! A result with full points always stands: whatever is missing did no harm.
+
+mod needs;
+mod shell;
+mod trial;
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use lectern_cli::{Error, Result};
+
+use crate::check::{Stage, Step};
+use crate::{Bundle, Environment, Limits, Outcome, Runner, Status, Work, process};
+pub(crate) use needs::Needs;
+
+/// The maximum duration of a trial run. It has to fit into a lease beside the longest check.
+const TRIAL_TIMEOUT: Duration = Duration::from_mins(1);
+/// The maximum number of programs that are looked up.
+const MAX_PROGRAMS: usize = 500;
+/// The maximum size of the list of failed downloads.
+const MAX_LIST_BYTES: u64 = 1 << 20;
+/// The start of the name of the file in `/tmp` that a stand-in creates.
+const STARTED: &str = ".lectern-missing-";
+
+/// Prints each argument that is missing: a program, or `INTERPRETER MODULE`. `$0` has more folders for `PATH`.
+const PROBE: &str = r#"PATH=$PATH:$0
+for name; do
+    case $name in
+    *" "*)
+        command -v "${name% *}" >/dev/null || continue
+        "${name% *}" -c 'import importlib.util as u, sys; sys.exit(not u.find_spec(sys.argv[1]))' "${name#* }" ;;
+    *) command -v "$name" || bash -c 'command -v "$0"' "$name" ;;
+    esac >/dev/null 2>&1 || echo "$name"
+done"#;
+
+/// A reason why a checker can't grade.
+#[derive(Debug, PartialEq, Eq)]
+enum Problem {
+    /// A program or Python package is missing.
+    Missing(String),
+    /// A download failed. Contains the command or its error.
+    Download(String),
+}
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Missing(name) => {
+                write!(f, "The runner has no `{name}`, which the tests need. Install it in a setup.sh.")
+            }
+            Self::Download(what) => {
+                write!(f, "A download failed: `{what}`. Tests have no network. Download in a setup.sh.")
+            }
+        }
+    }
+}
+
+/// Remembers the steps that found nothing in an environment. Problems aren't cached, since an operator may fix them.
+#[derive(Debug, Default)]
+pub(crate) struct Verified {
+    programs: AtomicBool,
+    trial: AtomicBool,
+}
+
+/// The tools of one check.
+pub(crate) struct Tools<'a> {
+    runner: &'a Runner,
+    bundle: &'a Bundle,
+    environment: &'a Environment,
+    /// The programs and modules that the checker names and the environment lacks.
+    missing: BTreeSet<String>,
+}
+
+impl<'a> Tools<'a> {
+    /// Looks up the programs that a checker names.
+    pub(crate) fn probe(runner: &'a Runner, bundle: &'a Bundle, environment: &'a Environment) -> Result<Self> {
+        let mut tools = Self { runner, bundle, environment, missing: BTreeSet::new() };
+        if !environment.verified.programs.load(Ordering::Relaxed) {
+            let needs = &bundle.needs;
+            let programs = needs.programs.iter().filter(|name| !needs.has_student_commands || name.contains('/'));
+            // Another `PATH` may lead to another Python.
+            let modules = needs.modules.iter().filter(|_| needs.path.is_empty() && !needs.has_student_commands);
+            let modules = modules.map(|(python, module)| format!("{python} {module}"));
+            tools.missing = tools.find_missing(programs.cloned().chain(modules).take(MAX_PROGRAMS), &needs.path)?;
+            environment.verified.programs.store(tools.missing.is_empty(), Ordering::Relaxed);
+        }
+        Ok(tools)
+    }
+
+    /// Gives a stage a stand-in for each missing program. It fails as the missing program would.
+    pub(crate) fn add_stand_ins(&self, stage: &mut Stage) -> Result<()> {
+        for name in self.missing.iter().filter(|name| has_stand_in(name)) {
+            let script =
+                format!("#!/bin/sh\ntouch /tmp/{STARTED}{name}\necho '{name}: command not found' >&2\nexit 127\n");
+            stage.add_program(name, &script)?;
+        }
+        Ok(())
+    }
+
+    /// Turns an outcome into a failure of the checker if it lacks points, and a tool or a download failed.
+    pub(crate) fn verify(&self, stage: &Stage, outcome: Outcome, total: i64) -> Result<Outcome> {
+        if is_full(&outcome, total) {
+            return Ok(outcome);
+        }
+        let temporary = stage.temporary()?;
+        let was_needed = |name: &&String| !has_stand_in(name) || temporary.file(format!("{STARTED}{name}")).is_ok();
+        let problem = match self.missing.iter().find(was_needed) {
+            Some(name) => Some(Problem::Missing(name.rsplit(' ').next().unwrap_or(name).into())),
+            None => self.trial(stage.limits())?,
+        };
+        let Some(problem) = problem else { return Ok(outcome) };
+        let output = match outcome {
+            Outcome::Checked(report) => report.log,
+            Outcome::Failed { output, .. } => output,
+        };
+        Ok(Outcome::Failed { reason: problem.to_string(), output })
+    }
+
+    /// Returns the names that a sandbox without a submission doesn't have.
+    fn find_missing(&self, names: impl Iterator<Item = String>, path: &[String]) -> Result<BTreeSet<String>> {
+        let (empty, limits) = (self.runner.state().scratch()?, Limits::default());
+        let stage = Stage::new(self.runner, self.bundle, self.environment, &Work::of(empty.path()), &limits)?;
+        let mut command = process::shell(PROBE);
+        command.extend(std::iter::once(path.join(":")).chain(names).map(Into::into));
+        let ended = stage.run(Step { command, directory: "/", input: Vec::new(), is_merged: false, limits: None })?;
+        if ended.code != 0 || ended.reached.is_some() {
+            return Err(Error::local_file(format!("the tests' programs can't be looked up: {}", ended.errors.text())));
+        }
+        Ok(ended.output.text().lines().map(str::to_owned).collect())
+    }
+
+    /// Runs the tests on empty files, unless they have done so without a problem.
+    fn trial(&self, limits: &Limits) -> Result<Option<Problem>> {
+        if self.environment.verified.trial.load(Ordering::Relaxed) {
+            return Ok(None);
+        }
+        let (state, needs) = (self.runner.state(), &self.bundle.needs);
+        let work = state.scratch()?;
+        for name in &needs.submitted_files {
+            state.write(&work.path().join(name), b"", true)?;
+        }
+        let mut stage = Stage::new(self.runner, self.bundle, self.environment, &Work::of(work.path()), limits)?;
+        stage.set_timeout(TRIAL_TIMEOUT);
+        let absent = self.find_missing(trial::DOWNLOADERS.into_iter().map(str::to_owned), &[])?;
+        for name in trial::DOWNLOADERS.into_iter().filter(|name| !absent.contains(*name)) {
+            stage.override_program(name, &trial::wrapper())?;
+        }
+        let outcome = self.bundle.contract.check(&stage)?;
+        let failed =
+            stage.temporary()?.read(trial::FAILED_DOWNLOADS, MAX_LIST_BYTES).ok().flatten().unwrap_or_default();
+        let problem = trial::problem(&outcome, &String::from_utf8_lossy(&failed), needs);
+        self.environment.verified.trial.store(problem.is_none(), Ordering::Relaxed);
+        Ok(problem)
+    }
+}
+
+/// Returns true for a program that is found through `PATH`. Paths and modules have no stand-in, and always count.
+fn has_stand_in(name: &str) -> bool {
+    !name.contains(['/', ' '])
+}
+
+/// Returns true if every test passed, and the score is at least `total`.
+fn is_full(outcome: &Outcome, total: i64) -> bool {
+    let Outcome::Checked(report) = outcome else { return false };
+    report.score >= total.max(report.max_score).max(1) && report.tests.iter().all(|test| test.status == Status::Passed)
+}

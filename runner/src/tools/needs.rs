@@ -1,0 +1,318 @@
+//! Finds the programs that a checker's own scripts start.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::Path;
+use std::sync::LazyLock;
+
+use fancy_regex::Regex;
+use rustix::fs::FileType;
+
+use super::shell;
+use crate::beneath::Folder;
+use crate::contracts::Contract;
+
+/// The size of the largest script that is read.
+const MAX_SCRIPT_BYTES: u64 = 1 << 20;
+/// Words that come before a command's name, with their options and numbers.
+const PREFIXES: [&str; 17] = [
+    "if", "then", "elif", "else", "while", "until", "do", "!", "{", "time", "exec", "command", "env", "timeout",
+    "nohup", "nice", "stdbuf",
+];
+/// The paths that no submission can write to.
+const SYSTEM_PATHS: [&str; 5] = ["/usr/", "/bin", "/sbin", "/opt/", "/etc/"];
+/// The ways to write the home folder.
+const HOME_PATHS: [&str; 3] = ["/root", "$HOME", "~"];
+/// The extensions of the files that students write.
+const SOURCE_EXTENSIONS: [&str; 14] =
+    ["c", "cc", "cpp", "cs", "go", "h", "hs", "java", "js", "py", "rb", "rs", "sh", "ts"];
+/// Python packages that tests use. Any other missing module may be one that students have to write.
+pub const PYTHON_PACKAGES: [&str; 19] = [
+    "black",
+    "check50",
+    "coverage",
+    "flake8",
+    "gradescope_utils",
+    "hypothesis",
+    "matplotlib",
+    "mypy",
+    "nose",
+    "numpy",
+    "pandas",
+    "pip",
+    "pycodestyle",
+    "pylint",
+    "pytest",
+    "requests",
+    "ruff",
+    "scipy",
+    "sklearn",
+];
+
+/// Matches a Python call that starts a program or looks for one, and captures the function and its first string.
+static PYTHON_CALL: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r#"(subprocess\.\w+|Popen|check_output|os\.system|which)\(\s*\[?\s*f?["']([^"'\n]+)"#).expect("valid")
+});
+
+/// What a checker needs of the system, as far as its scripts say.
+#[derive(Debug, Default)]
+pub struct Needs {
+    /// The programs, by name or by a path in the system.
+    pub programs: BTreeSet<String>,
+    /// The packages that run with `python -m`, with their interpreters.
+    pub modules: BTreeSet<(String, String)>,
+    /// The names that may be missing: shell functions, and programs that the checker looks for or has a fallback for.
+    pub optional: BTreeSet<String>,
+    /// The folders that the checker adds to `PATH`.
+    pub path: Vec<String>,
+    /// True if a submission can define commands, so a missing command may be the student's mistake.
+    pub has_student_commands: bool,
+    /// The names of the source files that the checker expects in a submission.
+    pub submitted_files: BTreeSet<String>,
+}
+
+impl Needs {
+    /// Reads the contract's commands, the bundle's scripts that they name, and its Python files.
+    pub fn of(contract: &Contract, bundle: &Path) -> io::Result<Self> {
+        let mut files = BTreeMap::new();
+        read_scripts(&Folder::open(bundle)?, &mut files)?;
+        let is_overlaid = matches!(contract, Contract::Classroom(_));
+        Ok(Self::scan(contract.commands(), &files, is_overlaid))
+    }
+
+    /// `is_overlaid` means that submitted files can replace the bundle's.
+    fn scan(commands: Vec<String>, files: &BTreeMap<String, String>, is_overlaid: bool) -> Self {
+        let mut scan = Scan { needs: Self::default(), files, is_overlaid, pending: commands, seen: BTreeSet::new() };
+        for name in files.keys().filter(|name| extension(name) == "py") {
+            scan.queue_file(name);
+        }
+        while let Some(script) = scan.pending.pop() {
+            scan.script(&script);
+        }
+        let mut needs = scan.needs;
+        needs.programs.retain(|program| !needs.optional.contains(program));
+        needs
+    }
+}
+
+/// Collects a folder's scripts by file name. Other files have an empty text.
+fn read_scripts(folder: &Folder, files: &mut BTreeMap<String, String>) -> io::Result<()> {
+    for entry in folder.entries()? {
+        let name = entry.name.to_string_lossy().into_owned();
+        match entry.kind {
+            FileType::Directory if !matches!(&*name, ".git" | "node_modules" | "site-packages") => {
+                read_scripts(&folder.folder(&entry.name)?, files)?;
+            }
+            FileType::RegularFile => {
+                let may_be_script = matches!(extension(&name), "" | "sh" | "bash" | "py");
+                let bytes = may_be_script.then(|| folder.read(&entry.name, MAX_SCRIPT_BYTES).ok().flatten()).flatten();
+                let text = bytes.and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default();
+                let known = files.entry(name).or_default();
+                if !text.is_empty() {
+                    known.extend([&*text, "\n"]);
+                }
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+struct Scan<'a> {
+    needs: Needs,
+    files: &'a BTreeMap<String, String>,
+    is_overlaid: bool,
+    /// The shell scripts that are still to be read.
+    pending: Vec<String>,
+    /// The files that were queued.
+    seen: BTreeSet<String>,
+}
+
+impl Scan<'_> {
+    /// Queues the shell commands in a file of the bundle, once.
+    fn queue_file(&mut self, name: &str) {
+        let Some(text) = self.files.get(name).filter(|_| self.seen.insert(name.to_owned())) else { return };
+        let interpreter = text.lines().next().and_then(|line| line.strip_prefix("#!")).unwrap_or_default();
+        let extension = extension(name);
+        if extension != "py" {
+            self.pending.push(interpreter.into());
+        }
+        if extension == "py" || interpreter.contains("python") {
+            for call in PYTHON_CALL.captures_iter(text.as_str()).flatten() {
+                self.pending.push(if &call[1] == "which" { format!("which {}", &call[2]) } else { call[2].into() });
+            }
+        } else if name.ends_with("akefile") {
+            let recipes = text.lines().filter_map(|line| line.strip_prefix('\t'));
+            let recipes: Vec<&str> = recipes.map(|line| line.trim_start_matches(['@', '-', '+'])).collect();
+            // `$(CC)` is a variable of make. The extra `$` keeps it from counting as a program.
+            self.pending.push(recipes.join("\n").replace("$(", "$($"));
+        } else if interpreter.contains("sh")
+            || !extension.is_empty()
+            || name == "run_autograder" && interpreter.is_empty()
+        {
+            self.pending.push(text.clone());
+        }
+    }
+
+    fn script(&mut self, script: &str) {
+        let commands = shell::commands(script);
+        for (index, command) in commands.iter().enumerate() {
+            let words: Vec<&str> = command.words.iter().map(String::as_str).collect();
+            // As in `python main.py || python3 main.py`.
+            let fallback = commands.get(index + 1).filter(|_| command.has_fallback && words.len() > 1);
+            if fallback.is_some_and(|next| next.words[1..] == command.words[1..] && next.words[0] != words[0]) {
+                self.needs.optional.insert(words[0].into());
+            }
+            for word in &words {
+                self.word(word);
+            }
+            self.command(&words);
+        }
+    }
+
+    /// Notes the files and the `PATH` that a word mentions.
+    fn word(&mut self, word: &str) {
+        for folder in word.strip_prefix("PATH=").into_iter().flat_map(|path| path.split(':')) {
+            if let Some(rest) = HOME_PATHS.iter().find_map(|home| folder.strip_prefix(home)) {
+                self.needs.path.push(format!("/root{rest}"));
+            } else if is_system_path(folder) {
+                self.needs.path.push(folder.into());
+            } else if folder != "$PATH" {
+                self.needs.has_student_commands = true;
+            }
+        }
+        let name = file_name(word);
+        if word.contains("submission/") || !self.files.contains_key(name) {
+            if is_plain(name) && SOURCE_EXTENSIONS.contains(&extension(name)) {
+                self.needs.submitted_files.insert(name.into());
+            }
+        } else {
+            self.queue_file(name);
+        }
+    }
+
+    fn command(&mut self, mut words: &[&str]) {
+        let mut has_prefix = false;
+        loop {
+            match *words {
+                ["function" | "which" | "type" | "hash", ref names @ ..] | ["command", "-v" | "-V", ref names @ ..] => {
+                    return self
+                        .needs
+                        .optional
+                        .extend(names.iter().take_while(|name| **name != "{").map(|&name| name.into()));
+                }
+                ["[" | "[[" | "test", .., "-x" | "-e" | "-f", path] | ["[" | "[[", .., "-x" | "-e" | "-f", path, _] => {
+                    return self.needs.optional.extend(is_system_path(path).then(|| path.into()));
+                }
+                ["lectern-check", "student", ref rest @ ..] => words = rest,
+                [first, ref rest @ ..] if PREFIXES.contains(&file_name(first)) => (words, has_prefix) = (rest, true),
+                [first, ref rest @ ..] if first.contains('=') || has_prefix && is_option_or_number(first) => {
+                    words = rest
+                }
+                [name, ref arguments @ ..] => return self.program(name, arguments),
+                [] => return,
+            }
+        }
+    }
+
+    fn program(&mut self, name: &str, arguments: &[&str]) {
+        match (file_name(name), arguments) {
+            ("source" | ".", [file, ..]) => {
+                let is_installed = is_system_path(file) || HOME_PATHS.iter().any(|home| file.starts_with(home));
+                let is_own =
+                    !self.is_overlaid && !file.contains("submission") && self.files.contains_key(file_name(file));
+                if file_name(file) == "activate" {
+                    self.needs.path.push(file.trim_end_matches("activate").into());
+                } else if !is_installed && !is_own {
+                    self.needs.has_student_commands = true;
+                }
+                return;
+            }
+            ("bats", _) => self.needs.has_student_commands = true,
+            ("make", _) => self.queue_file("Makefile"),
+            ("sh" | "bash" | "su", [.., "-c", script]) => self.pending.push((*script).into()),
+            (python, ["-m", module, ..]) if python.starts_with("python") && PYTHON_PACKAGES.contains(module) => {
+                self.needs.modules.insert((name.into(), (*module).into()));
+            }
+            _ => {}
+        }
+        if is_plain(name) || is_system_path(name) && is_plain(&name.replace('/', "")) {
+            self.needs.programs.insert(name.into());
+        }
+    }
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+fn extension(name: &str) -> &str {
+    name.rsplit_once('.').map_or("", |(_, extension)| extension)
+}
+
+/// Returns true if a word is a file name without variables or patterns.
+fn is_plain(word: &str) -> bool {
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "._+-".contains(c);
+    word.len() <= 100 && word.starts_with(|c: char| c.is_ascii_alphanumeric()) && word.chars().all(is_allowed)
+}
+
+fn is_system_path(path: &str) -> bool {
+    SYSTEM_PATHS.iter().any(|folder| path.starts_with(folder))
+}
+
+fn is_option_or_number(word: &str) -> bool {
+    word.starts_with(|c: char| c == '-' || c.is_ascii_digit())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn scan(command: &str, files: &[(&str, &str)]) -> Needs {
+        let files = files.iter().map(|&(name, text)| (name.to_owned(), text.to_owned())).collect();
+        Needs::scan(vec![command.into()], &files, false)
+    }
+
+    fn programs(needs: &Needs) -> String {
+        needs.programs.iter().map(String::as_str).collect::<Vec<_>>().join(" ")
+    }
+
+    #[test]
+    fn finds_programs() {
+        for (command, expected) in [
+            ("CC=gcc timeout 5s valgrind ./main; $RUN x", "valgrind"),
+            ("if ! lectern-check student ruby a.rb; then /opt/lint a.rb; fi", "/opt/lint fi ruby"),
+            ("bash -c 'cargo test'", "bash cargo"),
+            ("command -v gdb && gdb main; [ -x /opt/a ] && /opt/a", ""),
+            ("python a.py || python3 a.py; pytest || true", "pytest python3 true"),
+            ("report() { jq .; }; report", "jq"),
+        ] {
+            assert_eq!(programs(&scan(command, &[])), expected, "{command}");
+        }
+    }
+
+    #[test]
+    fn follows_named_scripts() {
+        let files = [
+            ("run_autograder", "#!/usr/bin/env zsh\n./compile.sh /autograder/submission/main.c; make"),
+            ("compile.sh", "clang main.c"),
+            ("Makefile", "all: x\n\t@$(CC) x.c\n\t-(cd a; lint x.c)"),
+            ("test_a.py", "subprocess.run(['valgrind', 'main'])\nif shutil.which('gdb'): os.system('gdb main')"),
+            ("setup.sh", "apt-get install clang"),
+        ];
+        let needs = scan("./run_autograder", &files);
+        assert_eq!(programs(&needs), "cd clang lint make valgrind zsh");
+        assert!(needs.submitted_files.contains("main.c"));
+    }
+
+    #[test]
+    fn detects_student_commands() {
+        for (command, expected) in [
+            ("source submission/lib.sh; greet", true),
+            ("PATH=$PATH:. hello", true),
+            ("export PATH=\"$HOME/bin:${PATH}\"; . venv/bin/activate", false),
+        ] {
+            assert_eq!(scan(command, &[]).has_student_commands, expected, "{command}");
+        }
+    }
+}

@@ -1,0 +1,113 @@
+//! The trial run: the tests run on empty files, so all of its errors are the checker's own.
+
+use std::sync::LazyLock;
+
+use fancy_regex::Regex;
+
+use super::Problem;
+use super::needs::{Needs, PYTHON_PACKAGES};
+use crate::environment::PATH;
+use crate::{Outcome, shortened};
+
+/// The programs that download. In a trial run, each is wrapped to record its failed downloads.
+pub const DOWNLOADERS: [&str; 14] =
+    ["apt", "apt-get", "cargo", "curl", "git", "go", "mvn", "npm", "pip", "pip3", "python", "python3", "wget", "yarn"];
+/// The file in `/tmp` that lists the failed downloads.
+pub const FAILED_DOWNLOADS: &str = ".lectern-failed-downloads";
+/// The messages of programs that can't reach the network.
+const NETWORK_ERRORS: [&str; 9] = [
+    "Could not resolve host",
+    "Couldn't resolve host",
+    "unable to resolve host",
+    "Temporary failure in name resolution",
+    "Temporary failure resolving",
+    "UnknownHostException",
+    "Could not transfer artifact",
+    "EAI_AGAIN",
+    "No matching distribution found",
+];
+/// The maximum length of a quoted command or message.
+const MAX_QUOTE_BYTES: usize = 200;
+
+/// Matches the messages of dash, bash and make for a missing program. One group has its name.
+static MISSING_PROGRAM: LazyLock<Regex> = LazyLock::new(|| {
+    let patterns = [
+        r": \d+: (?:exec: )?([\w.+-]+): not found",
+        r": ([\w.+-]+): command not found",
+        r"make(?:\[\d+\])?: ([a-z][\w+-]*): No such file or directory",
+    ];
+    Regex::new(&patterns.join("|")).expect("valid")
+});
+static MISSING_MODULE: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"No module named '?(\w+)").expect("valid"));
+
+/// Returns a script that runs the real program of its own name, and records the command if a download fails.
+pub fn wrapper() -> String {
+    format!(
+        r#"#!/bin/sh
+name=${{0##*/}}
+[ -d /root/.m2/repository ] && has_artifacts=1
+"$(PATH={PATH} command -v "$name")" "$@" && exit
+code=$?
+case "$name $* " in
+*localhost* | *127.0.0.1* | *0.0.0.0* | *file://* | "mvn"*" -o "*) exit $code ;;
+"mvn "*) [ -z "$has_artifacts" ] || exit $code ;;
+pip*" install "* | python*" -m pip install "* | apt*" install "* | apt*" update "*) ;;
+"npm install "* | "npm i "* | "npm ci "* | "yarn  " | "yarn install "* | "cargo fetch "* | "go get "*) ;;
+"curl "*://* | "wget "*://* | "git clone "*://* | "git clone "*@* | "git pull "*) ;;
+*) exit $code ;;
+esac
+echo "$name $*" >>/tmp/{FAILED_DOWNLOADS}
+exit $code
+"#
+    )
+}
+
+/// Returns the first problem of a trial run. `failed_downloads` is the text that the wrappers wrote.
+pub fn problem(outcome: &Outcome, failed_downloads: &str, needs: &Needs) -> Option<Problem> {
+    let download = |line: &str| Problem::Download(shortened(line.trim(), MAX_QUOTE_BYTES).replace('\n', " "));
+    if let Some(command) = failed_downloads.lines().next() {
+        return Some(download(command));
+    }
+    let texts: Vec<&String> = match outcome {
+        Outcome::Checked(report) => {
+            report.tests.iter().map(|test| &test.output).chain([&report.output, &report.log]).collect()
+        }
+        Outcome::Failed { output, .. } => vec![output],
+    };
+    texts.into_iter().flat_map(|text| text.lines()).find_map(|line| {
+        let capture = |regex: &Regex| {
+            let groups = regex.captures(line).ok()??;
+            groups.iter().skip(1).flatten().next().map(|name| name.as_str().to_owned())
+        };
+        let program =
+            capture(&MISSING_PROGRAM).filter(|name| !needs.has_student_commands && !needs.optional.contains(name));
+        let module = capture(&MISSING_MODULE).filter(|name| PYTHON_PACKAGES.contains(&name.as_str()));
+        // Some programs look up the sandbox's own host name, and go on without it.
+        let is_offline = NETWORK_ERRORS.iter().any(|error| line.contains(error)) && !line.contains("sandbox");
+        program.or(module).map(Problem::Missing).or_else(|| is_offline.then(|| download(line)))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn classifies_errors() {
+        let missing = |name: &str| Some(Problem::Missing(name.into()));
+        for (output, expected) in [
+            ("sh: 1: jest: not found", missing("jest")),
+            ("./driver.sh: line 3: valgrind: command not found", missing("valgrind")),
+            ("make[1]: g++: No such file or directory", missing("g++")),
+            ("ModuleNotFoundError: No module named 'numpy'", missing("numpy")),
+            ("npm ERR! code EAI_AGAIN", Some(Problem::Download("npm ERR! code EAI_AGAIN".into()))),
+            // An empty submission causes these.
+            ("/bin/sh: 1: ./hello: not found", None),
+            ("ModuleNotFoundError: No module named 'calculator'", None),
+            ("cp: cannot stat 'hello.c': No such file or directory", None),
+        ] {
+            let outcome = Outcome::Failed { reason: String::new(), output: output.into() };
+            assert_eq!(problem(&outcome, "", &Needs::default()), expected, "{output}");
+        }
+    }
+}

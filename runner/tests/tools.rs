@@ -1,0 +1,75 @@
+//! Tests that a checker's missing tools and failed downloads are never a student's 0.
+
+#[allow(dead_code, reason = "other files use the rest")]
+mod common;
+
+use common::Fixture;
+use serde_json::json;
+
+/// Writes a Gradescope result without points.
+const ZERO: &str = r#"echo '{"tests": [{"score": 0, "max_score": 5}]}' > /autograder/results/results.json"#;
+
+/// Returns a GitHub Classroom bundle with one test, and a submission that passes `sh hello.sh`.
+fn classroom(setup: &str, run: &str) -> Fixture {
+    let list = json!({"tests": [{"name": "greets", "setup": setup, "run": run, "output": "Hello", "points": 5}]});
+    Fixture::new().bundle("autograding.json", &list.to_string()).submission("hello.sh", "echo Hello")
+}
+
+#[track_caller]
+fn assert_fails(fixture: &Fixture, expected: &str) {
+    let output = fixture.check(&[]);
+    let reason = output.outcome["reason"].as_str().unwrap_or_default();
+    assert!(reason.contains(expected), "{} {}", output.last, output.errors);
+}
+
+#[test]
+fn classroom_missing_tool() {
+    assert_fails(&classroom("", "no-such-tool hello.sh"), "no `no-such-tool`");
+    assert_fails(&classroom("no-such-tool hello.sh 2>/dev/null", "sh hello.sh"), "no `no-such-tool`");
+    assert_fails(&classroom("", "/usr/bin/no-such-tool hello.sh"), "no `/usr/bin/no-such-tool`");
+}
+
+#[test]
+fn gradescope_missing_tool() {
+    for command in [
+        "if grep -q Hello submission/hello.sh; then no-such-tool 2>/dev/null; fi",
+        "grep -q Hello submission/hello.sh && lectern-check student no-such-tool 2>/dev/null",
+        "tool=no-such-tool; $tool",
+    ] {
+        let fixture = Fixture::new().autograder(&format!("{command}\n{ZERO}")).submission("hello.sh", "echo Hello");
+        assert_fails(&fixture, "no `no-such-tool`");
+    }
+}
+
+/// The runner counts errors without an outcome as its own, and pauses after three.
+#[test]
+fn missing_interpreter() {
+    assert_fails(&Fixture::new().bundle("run_autograder", "#!/usr/bin/no-such-tool\n"), "no `/usr/bin/no-such-tool`");
+}
+
+#[test]
+fn autolab_missing_tool() {
+    let makefile = "all:\n\t-@no-such-tool hello.c\n\t@echo '{\"scores\": {\"Correctness\": 0}}'\n";
+    assert_fails(&Fixture::new().bundle("autograde-Makefile", makefile).submission("hello.c", ""), "no `no-such-tool`");
+}
+
+#[test]
+fn failed_download() {
+    let fixture = classroom("git clone -q https://example.invalid/tests 2>/dev/null", "sh hello.sh");
+    assert_fails(&fixture, "download failed: `git clone");
+}
+
+#[test]
+fn student_cannot_fake_failure() {
+    let script = "echo 'sh: 1: gcc: not found'; git clone https://example.invalid/x; no-such-tool";
+    assert_eq!(classroom("", "sh hello.sh").submission("hello.sh", script).check(&[]).score(), "0");
+    assert_eq!(classroom("", "./never-built").check(&[]).score(), "0");
+    assert_eq!(classroom("", ". ./hello.sh >/dev/null; greet").check(&[]).score(), "0");
+}
+
+#[test]
+fn unused_tool_is_harmless() {
+    let script = format!("[ -n \"$DEBUG\" ] && no-such-tool\ncommand -v other-tool && other-tool\n{ZERO}");
+    assert_eq!(Fixture::new().autograder(&script).check(&[]).score(), "0");
+    assert_eq!(classroom("no-such-tool hello.sh || true", "sh hello.sh").check(&[]).score(), "5");
+}

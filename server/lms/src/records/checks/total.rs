@@ -1,0 +1,57 @@
+//! A checker's total: the score that earns all of an assignment's points.
+//!
+//! A result's own maximum can't be used for this, because it shrinks when tests fail to load. Each result stores the
+//! total that applied when it arrived, so only a rerun changes existing grades.
+
+use std::collections::BTreeSet;
+
+use lectern_proto::internal::v1::{CheckRecord, CheckerVersionRecord};
+use lectern_proto::v1::TotalSource;
+
+use crate::records::checks::{check, checker};
+use crate::store::keys::key1;
+use crate::store::{Order, Store, StoreExt, StoreResult, tables};
+
+/// The maximum number of attempts that are searched for results from before totals.
+const MAX_ATTEMPTS_SEARCHED: usize = 20_000;
+
+/// Returns the total that a result's score is out of.
+pub(crate) fn of_check(check: &CheckRecord) -> i64 {
+    if check.total > 0 { check.total } else { check.max_score }
+}
+
+/// Returns where a version's total comes from.
+pub(crate) fn source(version: &CheckerVersionRecord) -> TotalSource {
+    match version.total_source() {
+        TotalSource::Unspecified => TotalSource::Reports,
+        source => source,
+    }
+}
+
+/// Returns a version's total, given the largest maximum that its tests have reported. Returns 0 if it isn't known yet.
+pub(crate) fn of_version(version: &CheckerVersionRecord, largest_max_score: i64) -> i64 {
+    if source(version) == TotalSource::Reports { version.total.max(largest_max_score) } else { version.total }
+}
+
+/// Returns the largest maximum that a version's files have reported.
+pub(crate) fn largest_max_score(
+    store: &dyn Store,
+    assignment_id: &str,
+    version: &CheckerVersionRecord,
+) -> StoreResult<i64> {
+    if let Some(largest) = checker::version(store, assignment_id, version.bundle)?.largest_max_score {
+        return Ok(largest);
+    }
+    // Results from below feature level 10 didn't record it.
+    let prefix = key1(assignment_id);
+    let versions = store.records(tables::CheckerVersions, &prefix, None, Order::Ascending, usize::MAX)?;
+    let same_files: BTreeSet<u32> =
+        versions.iter().filter(|(_, other)| other.bundle == version.bundle).map(|(_, other)| other.version).collect();
+    let mut largest = 0;
+    for (_, row) in store.records(tables::CheckedAttempts, &prefix, None, Order::Ascending, MAX_ATTEMPTS_SEARCHED)? {
+        if let Some(check) = check(store, &row.check_id)?.filter(|check| same_files.contains(&check.version)) {
+            largest = largest.max(check.max_score);
+        }
+    }
+    Ok(largest)
+}

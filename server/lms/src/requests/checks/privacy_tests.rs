@@ -1,0 +1,78 @@
+//! Tests that results reveal neither hidden scores nor anonymous students.
+
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, CheckReport, CheckerSettings, TestResult, TestVisibility};
+
+use crate::requests::checks::fixture::{Checked, report_of, test};
+use crate::requests::checks::{list_checks, shorten};
+use crate::store::limits::TESTS_PER_REPORT;
+
+const TRACEBACK: &str = "File \"/autograder/submission/Ada_hw1.py\"";
+
+/// Returns a class in which Ada has submitted work for anonymous grading.
+fn anonymous() -> Checked {
+    let mut checked = Checked::new(CheckerSettings::default());
+    checked
+        .class
+        .change_settings("hw1", |settings| (settings.post_manually, settings.anonymous_grading) = (true, true));
+    checked.class.hand_in("ada", "hw1", &[("Ada_hw1.py", b"1 / 0")]).unwrap();
+    checked
+}
+
+/// Returns the only check as staff get it, from the list and by the student's number.
+fn seen_by_staff(checked: &Checked) -> [v1::Check; 2] {
+    let request = v1::ListChecksRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    let listed = checked.class.world.ask("ines", |view| list_checks(view, &request)).unwrap().checks.remove(0);
+    let single = checked.check("ines", &listed.student.as_ref().unwrap().username).unwrap();
+    [listed, single]
+}
+
+#[test]
+fn report_omits_anonymous_name() {
+    let mut checked = anonymous();
+    let text = || TRACEBACK.to_owned();
+    let visible = test("", 0, TestVisibility::Visible);
+    let tests = vec![TestResult { name: text(), number: text(), tags: vec![text()], output: text(), ..visible }];
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.report("robin", &lease, CheckReport { output: text(), log: text(), limit: text(), ..report_of(tests) });
+
+    let seen = seen_by_staff(&checked);
+    assert!(!format!("{seen:?}").contains("Ada"), "{seen:?}");
+    assert!(seen.iter().all(|check| check.check_id.is_empty()));
+    assert_eq!(seen[1].report.as_ref().unwrap().log, TRACEBACK.replace("Ada", "x"));
+    assert_eq!(checked.check("ada", "").unwrap().report.unwrap().output, TRACEBACK);
+}
+
+#[test]
+fn failure_omits_anonymous_name() {
+    let mut checked = anonymous();
+    for _ in 0..3 {
+        let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
+        let request = v1::ReportCheckRequest { check_id, lease, report: None, failure: TRACEBACK.into() };
+        checked.class.world.run::<v1::ReportCheckResponse>("robin", Body::ReportCheck(request)).unwrap();
+    }
+    for check in seen_by_staff(&checked) {
+        assert_eq!(check.failure, TRACEBACK.replace("Ada", "x"));
+    }
+}
+
+#[test]
+fn hidden_tests_over_limit_stay_hidden() {
+    let mut tests = vec![test("open", 1, TestVisibility::Visible); TESTS_PER_REPORT];
+    tests.push(test("secret", 7, TestVisibility::Hidden));
+    let mut request = v1::ReportCheckRequest { report: Some(report_of(tests)), ..Default::default() };
+    let mut cut_by_old_release = request.report.clone().unwrap();
+    cut_by_old_release.tests.truncate(TESTS_PER_REPORT);
+    shorten(&mut request);
+
+    for (report, hidden_tests) in [(request.report.unwrap(), 1), (cut_by_old_release, 0)] {
+        let mut checked = Checked::new(CheckerSettings::default());
+        checked.submit("ada", "work");
+        let lease = checked.lease("robin", 1).remove(0);
+        checked.report("robin", &lease, report);
+        let seen = checked.check("ada", "").unwrap();
+        assert_eq!((seen.report.unwrap().score, seen.hidden_tests), (1_000 * POINT, hidden_tests));
+        assert_eq!(checked.check("tom", "ada").unwrap().report.unwrap().score, 1_007 * POINT);
+    }
+}

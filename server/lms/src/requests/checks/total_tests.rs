@@ -1,0 +1,205 @@
+//! Tests for checkers' totals, and for the notifications that instructors get.
+
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{
+    self, CheckScores, CheckerSettings, CriterionTests, NotificationKind, RerunAction, Scoring, TestResult,
+    TestVisibility, TotalSource,
+};
+
+use crate::requests::checks::fixture::{Checked, Done, graded, report_of, test};
+use crate::requests::notifications::list_notifications;
+use crate::requests::rubrics::fixture::criterion;
+use crate::store::StoreExt;
+use crate::store::keys::key2;
+use crate::store::levels::{self, CHECKER_TOTALS};
+use crate::store::tables::Table;
+
+/// Returns a visible test with the tag `unit`.
+fn scored(name: &str, score: i64, max_score: i64) -> TestResult {
+    TestResult { max_score: max_score * POINT, tags: vec!["unit".into()], ..test(name, score, TestVisibility::Visible) }
+}
+
+impl Checked {
+    /// Sets new files, with an optional total and an optional maximum of the solution.
+    fn set_total(&mut self, settings: CheckerSettings, total: Option<i64>, solution: Option<i64>) -> Done<v1::Checker> {
+        let upload_id = self.class.upload("ines", &[("tests.zip", b"tests")]);
+        let request = v1::SetCheckerRequest {
+            course: "cs101".into(),
+            assignment: "hw1".into(),
+            settings: Some(CheckerSettings { upload_id, ..settings }),
+            base_version: self.checker("ines").checker.map_or(0, |checker| checker.version),
+            total: total.map(|total| total * POINT),
+            solution_max_score: solution.map(|total| total * POINT),
+            ..v1::SetCheckerRequest::default()
+        };
+        let response: v1::SetCheckerResponse = self.class.world.run("ines", Body::SetChecker(request))?;
+        Ok(response.checker.unwrap())
+    }
+
+    /// Submits new work for Ada, reports these tests, and returns the grade of that attempt.
+    fn grade_for(&mut self, tests: Vec<TestResult>) -> Option<i64> {
+        self.submit("ada", &self.class.world.now_ms.to_string());
+        let lease = self.lease("robin", 1).remove(0);
+        self.report("robin", &lease, report_of(tests));
+        let attempt = self.check("ada", "").unwrap().attempt;
+        self.score(&self.class.ada).filter(|(_, graded)| *graded == attempt).map(|(score, _)| score)
+    }
+
+    fn set_rubric(&mut self, criteria: &[(&str, i64)]) {
+        let request = v1::SetRubricRequest {
+            course: "cs101".into(),
+            assignment: "hw1".into(),
+            criteria: criteria.iter().map(|(key, points)| criterion(key, *points, Scoring::One, &[])).collect(),
+            ..v1::SetRubricRequest::default()
+        };
+        self.class.world.run::<v1::SetRubricResponse>("ines", Body::SetRubric(request)).unwrap();
+    }
+
+    fn needs_grading(&self) -> bool {
+        self.class.world.store.contains(Table::NeedsGrading, &key2(&self.assignment_id, &self.class.ada)).unwrap()
+    }
+
+    fn is_notified(&self, who: &str, kind: NotificationKind) -> bool {
+        let request = v1::ListNotificationsRequest { unread_only: true, ..Default::default() };
+        let response = self.class.world.ask(who, |view| list_notifications(view, &request)).unwrap();
+        response.notifications.iter().any(|notification| notification.kind() == kind)
+    }
+}
+
+fn filling(tests: &[&str]) -> CheckerSettings {
+    let tests = tests.iter().map(|&name| name.to_owned()).collect();
+    let criteria = vec![CriterionTests { criterion: "tests".into(), tests }];
+    CheckerSettings { scores: CheckScores::Criteria.into(), criteria, ..CheckerSettings::default() }
+}
+
+#[test]
+fn missing_tests_earn_nothing() {
+    let mut checked = Checked::new(graded());
+    assert_eq!(checked.grade_for(vec![scored("exists", 1, 1)]), Some(1));
+    assert!(checked.needs_grading());
+    for (who, user) in [("ada", ""), ("tom", "ada")] {
+        assert_eq!(checked.check(who, user).unwrap().report.unwrap().max_score, 10 * POINT);
+    }
+    assert_eq!(checked.grade_for(vec![scored("exists", 1, 1), scored("square", 7, 9)]), Some(8));
+    assert!(!checked.needs_grading());
+}
+
+#[test]
+fn score_without_maximum() {
+    assert_eq!(Checked::new(graded()).grade_for(vec![scored("all", 7, 0)]), Some(7));
+}
+
+#[test]
+fn total_precedence() {
+    let mut checked = Checked::without_checker();
+    for (total, solution, expected) in [
+        (None, None, (10, TotalSource::Assignment)),
+        (None, Some(4), (4, TotalSource::Solution)),
+        (None, None, (4, TotalSource::Solution)),
+        (Some(50), Some(4), (50, TotalSource::Instructor)),
+        (None, Some(4), (50, TotalSource::Instructor)),
+    ] {
+        let checker = checked.set_total(graded(), total, solution).unwrap();
+        assert_eq!((checker.total / POINT, checker.total_source()), expected);
+    }
+    // Released programs send no total.
+    assert_eq!(checked.change("ines", graded()).unwrap().total, 50 * POINT);
+    assert_eq!(checked.grade_for(vec![scored("some", 15, 15)]), Some(3));
+    for total in [0, -1, 1_000_001] {
+        assert_eq!(checked.set_total(graded(), Some(total), None).unwrap_err(), "INVALID_ARGUMENT");
+    }
+}
+
+#[test]
+fn total_outlasts_changed_points() {
+    let mut checked = Checked::new(graded());
+    checked.class.change_settings("hw1", |settings| settings.points_possible = 20 * POINT);
+    assert_eq!(checked.grade_for(vec![scored("all", 5, 10)]), Some(10));
+}
+
+#[test]
+fn best_attempt_uses_total() {
+    let mut checked = Checked::new(CheckerSettings { best_counts: true, ..graded() });
+    checked.grade_for(vec![scored("all", 8, 10)]);
+    checked.grade_for(vec![scored("exists", 1, 1)]);
+    assert_eq!(checked.score(&checked.class.ada), Some((8, 1)));
+}
+
+/// Without a total, 50 of 100 would be the highest possible grade of a 10-point assignment.
+#[test]
+fn other_scale_waits_for_total() {
+    let mut checked = Checked::new(graded());
+    assert_eq!(checked.grade_for(vec![scored("all", 50, 100)]), None);
+    assert!(checked.is_notified("ines", NotificationKind::CheckerTotal));
+
+    checked.set_total(graded(), Some(100), None).unwrap();
+    assert!(!checked.is_notified("ines", NotificationKind::CheckerTotal));
+    checked.rerun(RerunAction::Start).unwrap();
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.report("robin", &lease, report_of(vec![scored("all", 50, 100)]));
+    checked.rerun(RerunAction::Apply).unwrap();
+    assert_eq!(checked.score(&checked.class.ada), Some((5, 1)));
+}
+
+#[test]
+fn existing_checker_keeps_largest_maximum() {
+    let mut checked = Checked::without_checker();
+    checked.class.world.at_level(CHECKER_TOTALS - 1);
+    let checker = checked.set_total(graded(), None, Some(7)).unwrap();
+    assert_eq!((checker.total, checker.total_source()), (0, TotalSource::Unspecified));
+    assert_eq!(checked.grade_for(vec![scored("all", 20, 40)]), Some(5));
+    assert_eq!(checked.grade_for(vec![scored("exists", 4, 4)]), Some(10));
+
+    // Starting a checker recalculates all its grades.
+    checked.class.world.raise_to(CHECKER_TOTALS);
+    checked.stop(false);
+    assert_eq!(checked.score(&checked.class.ada), Some((10, 2)));
+    assert_eq!(checked.grade_for(vec![scored("exists", 4, 4)]), Some(1));
+    assert_eq!(checked.set(graded()).unwrap().total, 40 * POINT);
+}
+
+#[test]
+fn total_needs_feature_level() {
+    let request = v1::SetCheckerRequest { total: Some(POINT), ..v1::SetCheckerRequest::default() };
+    assert_eq!(levels::needed(&Body::SetChecker(request)), CHECKER_TOTALS);
+}
+
+#[test]
+fn tests_dont_bypass_rubric() {
+    let mut checked = Checked::new(graded());
+    checked.set_rubric(&[("tests", 6), ("style", 4)]);
+    assert!(checked.checker("ines").checker.unwrap().blocked_by_rubric);
+    assert_eq!(checked.grade_for(vec![scored("all", 10, 10)]), None);
+    assert!(checked.needs_grading());
+}
+
+#[test]
+fn missing_tests_dont_fill_criterion() {
+    let (exists, square) = (scored("exists", 1, 1), scored("square", 1, 1));
+    for (names, total, tests, expected) in [
+        (&["unit"][..], None, vec![exists.clone()], Some(1)),
+        (&["exists", "square"], None, vec![exists.clone()], None),
+        (&["unit"], Some(2), vec![exists.clone()], None),
+        (&["unit"], Some(2), vec![exists, square], Some(10)),
+    ] {
+        let mut checked = Checked::without_checker();
+        checked.set_rubric(&[("tests", 10)]);
+        checked.set_total(filling(names), total, None).unwrap();
+        assert_eq!(checked.grade_for(tests), expected, "{names:?}, total {total:?}");
+    }
+}
+
+#[test]
+fn failed_check_notifies_instructors() {
+    let mut checked = Checked::new(graded());
+    checked.submit("ada", "7");
+    for _ in 0..3 {
+        assert!(!checked.is_notified("ines", NotificationKind::CheckFailed));
+        let lease = checked.lease("robin", 1).remove(0);
+        checked.fail("robin", &lease);
+    }
+    let notified = ["ines", "tom", "ada"].map(|who| checked.is_notified(who, NotificationKind::CheckFailed));
+    assert_eq!(notified, [true, false, false]);
+    assert_eq!(checked.score(&checked.class.ada), None);
+}

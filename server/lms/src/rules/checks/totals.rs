@@ -1,0 +1,101 @@
+//! Chooses the total of a checker's version, and of each result.
+
+use lectern_grading::points;
+use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckerVersionRecord};
+use lectern_proto::v1::{CheckScores, SetCheckerRequest, TotalSource};
+
+use crate::access::context::Tx;
+use crate::records::assignment::points_possible;
+use crate::records::checks::{checker, total};
+use crate::rules::checks::place;
+use crate::store::keys::key2;
+use crate::store::levels::CHECKER_TOTALS;
+use crate::store::refusal::{Result, refuse};
+use crate::store::words::because;
+use crate::store::{StoreResult, limits, lookup, tables};
+
+/// Returns the total of a new version, and its source. `previous` is the version that it replaces.
+pub(crate) fn for_version(
+    tx: &Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    previous: Option<&CheckerVersionRecord>,
+    request: &SetCheckerRequest,
+) -> Result<(i64, TotalSource)> {
+    if tx.context.feature_level < CHECKER_TOTALS {
+        return Ok((0, TotalSource::Unspecified));
+    }
+    let is_valid = |total: &i64| (1..=limits::MAX_POINTS).contains(total);
+    if !request.total.iter().chain(&request.solution_max_score).all(is_valid) {
+        return refuse(because::bad_checker_total(&points::format(limits::MAX_POINTS)));
+    }
+    let given_before = previous.filter(|previous| previous.total_source() == TotalSource::Instructor);
+    if let Some(total) = request.total.or(given_before.map(|previous| previous.total)) {
+        return Ok((total, TotalSource::Instructor));
+    }
+    if let Some(total) = request.solution_max_score {
+        return Ok((total, TotalSource::Solution));
+    }
+    let has_new_files = request.settings.as_ref().is_some_and(|settings| !settings.upload_id.is_empty());
+    if let Some(previous) = previous {
+        let largest = total::largest_max_score(&*tx.store, &assignment.assignment_id, previous)?;
+        let (total, source) = (total::of_version(previous, largest), total::source(previous));
+        if !has_new_files || (total > 0 && source != TotalSource::Assignment) {
+            return Ok((total, source));
+        }
+    }
+    Ok(match points_possible(assignment) {
+        0 => (0, TotalSource::Reports),
+        points => (points, TotalSource::Assignment),
+    })
+}
+
+/// Records the maximum of a new result, and returns the total that its score is out of.
+pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<i64> {
+    if tx.context.feature_level < CHECKER_TOTALS {
+        return Ok(0);
+    }
+    let assignment_id = &*check.assignment_id;
+    let version = checker::version(&*tx.store, assignment_id, check.version)?;
+    let largest_before = total::largest_max_score(&*tx.store, assignment_id, &version)?;
+    let largest = largest_before.max(check.max_score);
+    let mut bundle = checker::version(&*tx.store, assignment_id, version.bundle)?;
+    if bundle.largest_max_score != Some(largest) {
+        bundle.largest_max_score = Some(largest);
+        tx.put(tables::CheckerVersions, key2(assignment_id, bundle.version), &bundle);
+    }
+
+    let total = total::of_version(&version, largest);
+    // Some checkers report only a score.
+    let worth = if check.max_score > 0 { check.max_score } else { check.score };
+    let is_graded = checker::settings(&version).scores() == CheckScores::Grade;
+    match total::source(&version) {
+        TotalSource::Assignment if worth > total => {
+            // A grade can be twice the assignment's points. Tests that are worth more use another scale.
+            let fits = worth <= total.saturating_mul(2);
+            if is_graded {
+                notify_exceeded(tx, check, !fits || largest > largest_before)?;
+            }
+            Ok(if is_graded && fits { total } else { worth })
+        }
+        TotalSource::Reports if total == 0 => {
+            let assignment = lookup::assignment(&*tx.store, &check.course_id, assignment_id)?;
+            Ok(assignment.as_ref().map_or(0, points_possible))
+        }
+        TotalSource::Reports if (1..total).contains(&total::of_version(&version, largest_before)) => {
+            // Earlier results were out of a smaller total.
+            notify_exceeded(tx, check, true)?;
+            Ok(total)
+        }
+        _ => Ok(total),
+    }
+}
+
+/// Notifies the instructors that the tests are worth more than the total. They are notified once, unless `again` is set.
+fn notify_exceeded(tx: &mut Tx<'_, '_>, check: &CheckRecord, again: bool) -> StoreResult<()> {
+    let now_ms = tx.now_ms();
+    place::notify_instructors(tx, check, |checker| {
+        if checker.version == check.version && (again || checker.total_exceeded_at_ms.is_none()) {
+            checker.total_exceeded_at_ms = Some(now_ms);
+        }
+    })
+}
