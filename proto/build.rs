@@ -2,6 +2,9 @@
 //! that messages are shown with, and what requests are made of. Debug of a message shows nothing of the fields that are marked
 //! `(lectern.v1.secret)`.
 
+#[path = "build/added_fields.rs"]
+mod added_fields;
+
 use std::{env, error::Error, fmt::Write as _, fs, path::PathBuf};
 
 use prost::Message as _;
@@ -18,6 +21,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let compiled = compile(&files, false)?;
     fs::write(out.join("lectern_descriptors.bin"), compiled.encode_file_descriptor_set())?;
     fs::write(out.join("shapes.rs"), shapes(&compiled.descriptor_pool()))?;
+    fs::write(out.join("added_fields.rs"), added_fields::generate(&compiled.descriptor_pool())?)?;
     let with_secrets = with_secrets(&compiled.descriptor_pool());
     let shown: String = with_secrets.iter().map(debug_of).collect();
     fs::write(out.join("debug.rs"), shown)?;
@@ -27,6 +31,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     };
     fs::write(out.join("lectern_v1_descriptors.bin"), public.encode_to_vec())?;
     prost_build::Config::new()
+        .enable_type_names()
         .btree_map(["."])
         .bytes(["lectern.v1.PutChunkRequest.data"])
         .skip_debug(with_secrets.iter().map(|message| format!(".{}", message.full_name())))

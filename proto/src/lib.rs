@@ -17,6 +17,7 @@ pub mod internal {
     }
 }
 
+pub mod contract;
 pub mod growth;
 #[cfg(test)]
 mod reference;
@@ -39,6 +40,10 @@ pub const USUAL_SECTION: &str = "Default";
 
 /// The name of the file of a checker that students may download: its public tests.
 pub const PUBLIC_TESTS: &str = "public/tests.zip";
+
+/// The start of a similarity case's title. Two students follow, such as `ada and grace (cs101-f25/hw1)`. The server
+/// reads the title to decide who may see the case.
+pub const CASE_TITLE_PREFIX: &str = "Similar passages: ";
 
 /// Size in bytes of every chunk of a file but its last.
 pub const CHUNK_BYTES: usize = 256 * 1024;

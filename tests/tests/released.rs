@@ -1,5 +1,6 @@
-//! The promises of the released commit a082e106: programs written against it work, and its data opens and reads the
-//! same. The files are in `tests/released/`.
+//! The promises of each release: programs written against it work, and its data opens and reads the same.
+//!
+//! A release's contract is `proto/releases/VERSION.tsv`. Its other files are in `tests/released/VERSION/`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -7,24 +8,45 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::SystemTime;
 
-use lectern_proto::V1_DESCRIPTORS;
-use lectern_tests::Ran;
+use lectern_proto::contract::HEADER;
+use lectern_proto::{V1_DESCRIPTORS, v1};
+use lectern_rpc::v1::grading_service_client::GradingServiceClient;
 use lectern_tests::program::{bin, bin_dir};
+use lectern_tests::wait::{self, PATIENCE};
+use lectern_tests::{Class, Ran};
 use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 use serde_json::{Value, json};
+use tonic::transport::Endpoint;
 
-/// The day on which the data was stored, in milliseconds. The nodes live on it: due dates that have passed since would change
-/// its grades, and its tokens would have expired.
-const STORED_AT_MS: u128 = 1_798_106_400_000;
-
-fn released(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("released").join(name)
+/// A release with a stored term.
+#[derive(Clone, Copy)]
+struct Release {
+    version: &'static str,
+    /// When the term was stored, in Unix milliseconds. The nodes' clocks are set back to it. Otherwise due dates would
+    /// pass and tokens would expire.
+    stored_at_ms: u128,
 }
 
-fn rows(name: &str) -> Vec<Vec<String>> {
-    let text = fs::read_to_string(released(name)).expect("the file is there");
+/// Commit a082e106.
+const V0_1_0: Release = Release { version: "0.1.0", stored_at_ms: 1_798_106_400_000 };
+/// Commit a41340ec.
+const V0_2_0: Release = Release { version: "0.2.0", stored_at_ms: 1_798_268_132_827 };
+const RELEASES: [Release; 2] = [V0_1_0, V0_2_0];
+
+impl Release {
+    fn file(self, name: &str) -> PathBuf {
+        repository("tests/released").join(self.version).join(name)
+    }
+}
+
+fn repository(path: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
+}
+
+fn rows(path: &Path) -> Vec<Vec<String>> {
+    let text = fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     text.lines().map(|line| line.split('\t').map(str::to_owned).collect()).collect()
 }
 
@@ -101,16 +123,29 @@ fn short(name: &str) -> String {
 }
 
 #[test]
+fn every_release_is_recorded() {
+    let changelog = fs::read_to_string(repository("CHANGELOG.md")).expect("the changelog is there");
+    let headings =
+        changelog.lines().filter_map(|line| line.strip_prefix("## ")).filter(|it| !it.contains("not released"));
+    let mut versions: Vec<&str> = headings.filter_map(|heading| heading.split(' ').next()).collect();
+    versions.reverse();
+    assert_eq!(versions, RELEASES.map(|release| release.version), "see \"Recording a release\" in CONTRIBUTING.md");
+}
+
+#[test]
 fn every_method_field_and_value_of_the_contract_is_as_it_was() {
     let now = contract();
-    let gone: Vec<_> = rows("contract.tsv").into_iter().filter(|row| !now.contains(row)).collect();
+    let released =
+        RELEASES.iter().flat_map(|release| rows(&repository(&format!("proto/releases/{}.tsv", release.version))));
+    let gone: Vec<_> = released.filter(|row| !now.contains(row)).collect();
     assert!(gone.is_empty(), "{} rows are gone or changed: {:?}", gone.len(), &gone[..gone.len().min(5)]);
 }
 
 #[test]
 fn every_subcommand_and_option_is_still_taken() {
     let mut gone = Vec::new();
-    for row in rows("commands.tsv") {
+    let released: BTreeSet<_> = RELEASES.iter().flat_map(|release| rows(&release.file("commands.tsv"))).collect();
+    for row in released {
         let [program, subcommand, option, value] = row.as_slice() else { panic!("four columns: {row:?}") };
         let mut command = Command::new(bin(program));
         command.args(subcommand.split_whitespace()).args((!option.is_empty()).then_some(option));
@@ -126,21 +161,23 @@ fn every_subcommand_and_option_is_still_taken() {
 
 /// A cluster whose data the release stored, run by the nodes of today.
 struct Stored {
+    release: Release,
     dir: tempfile::TempDir,
     endpoints: String,
 }
 
 impl Stored {
-    fn start() -> Self {
+    fn start(release: Release) -> Self {
         let dir = tempfile::tempdir().expect("a temporary folder");
-        let unpacked = Command::new("tar").arg("-xzf").arg(released("term.tar.gz")).arg("-C").arg(dir.path()).output();
+        let unpacked =
+            Command::new("tar").arg("-xzf").arg(release.file("term.tar.gz")).arg("-C").arg(dir.path()).output();
         Ran::new("tar".into(), unpacked.expect("tar starts")).ok();
         for node in 1..=3 {
             let config = dir.path().join(format!("node{node}/server.toml"));
             let text = fs::read_to_string(&config).expect("each node has one");
             fs::write(&config, text.replace("@DIR@", dir.path().to_str().expect("UTF-8"))).expect("it can be written");
         }
-        let mut stored = Self { dir, endpoints: String::new() };
+        let mut stored = Self { release, dir, endpoints: String::new() };
         stored.script("start").ok();
         stored.script("address").ok().stdout.trim().clone_into(&mut stored.endpoints);
         stored
@@ -148,8 +185,8 @@ impl Stored {
 
     fn script(&self, command: &str) -> Ran {
         let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("it is after 1970").as_millis();
-        let back = i128::try_from(STORED_AT_MS).expect("small") - i128::try_from(now).expect("small");
-        let mut script = Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts/cluster"));
+        let back = i128::try_from(self.release.stored_at_ms).expect("small") - i128::try_from(now).expect("small");
+        let mut script = Command::new(repository("scripts/cluster"));
         script.arg(command).arg("--dir").arg(self.dir.path()).stdin(Stdio::null());
         script.env("CARGO_TARGET_DIR", bin_dir().parent().expect("target/release is below target"));
         script.env("LECTERN_SKIP_BUILD", "1").env("LECTERN_FAULT_CLOCK_OFFSET_MS", back.to_string());
@@ -168,22 +205,6 @@ impl Stored {
 impl Drop for Stored {
     fn drop(&mut self) {
         self.script("stop");
-    }
-}
-
-/// The command that printed a file of `released/term`, such as `cs101.roster.json`.
-fn question(file: &str) -> Vec<String> {
-    let words = |line: &str| line.split(' ').map(str::to_owned).collect();
-    if file == "courses.json" {
-        return words("course list --json");
-    }
-    let (course, what) = file.split_once('.').expect("a course and a subject");
-    let (subject, format) = what.split_once('.').expect("a subject and a format");
-    match (subject, format) {
-        ("registrar", _) => words(&format!("gradebook registrar {course}")),
-        ("policy", _) => words(&format!("policy show {course} --json")),
-        (_, "csv") => words(&format!("{subject} export {course}")),
-        (subject, _) => words(&format!("{} list {course} --json", subject.trim_end_matches('s'))),
     }
 }
 
@@ -217,13 +238,13 @@ fn differences(old: &Value, new: &Value, at: &str, found: &mut Vec<String>) {
     }
 }
 
-/// The places of `released/corrected.tsv`, where the release was wrong; `*` stands for any text.
-fn is_corrected(difference: &str) -> bool {
+/// Returns true if `released/corrected.tsv` lists the difference for this release. `*` stands for any text.
+fn is_corrected(release: Release, difference: &str) -> bool {
     let place = difference.split(": ").next().unwrap_or_default();
-    let corrected = fs::read_to_string(released("corrected.tsv")).unwrap_or_default();
-    let mut patterns =
-        corrected.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split('\t').next());
-    patterns.any(|pattern| !pattern.is_empty() && matches(place, pattern))
+    rows(&repository("tests/released/corrected.tsv"))
+        .iter()
+        .filter(|row| !row[0].starts_with('#') && row.get(2).is_none_or(|version| version == release.version))
+        .any(|row| matches(place, &row[0]))
 }
 
 fn matches(text: &str, pattern: &str) -> bool {
@@ -235,29 +256,91 @@ fn matches(text: &str, pattern: &str) -> bool {
     }
 }
 
-#[test]
-fn a_term_that_the_release_stored_opens_and_reads_the_same() {
-    let stored = Stored::start();
+/// Runs the commands of `questions.tsv` on a release's stored term, and compares their output with the release's own.
+fn check_term(release: Release) {
+    let stored = Stored::start(release);
     let mut found = Vec::new();
-    for entry in fs::read_dir(released("term")).expect("the folder is there").flatten() {
-        let file = entry.file_name().into_string().expect("UTF-8");
-        let expected = fs::read_to_string(entry.path()).expect("text");
-        if file == "hw1.sha256" {
-            let folder = stored.dir.path().join("fetched");
-            stored.instructor(&["submission", "fetch", "cs205/hw1", "--dir", folder.to_str().expect("UTF-8")]);
-            let mut sums = Command::new("bash");
-            sums.current_dir(stored.dir.path()).args([
-                "-c",
-                "mv fetched hw1; find hw1 -type f ! -name .lectern-folder | sort | xargs -d '\\n' sha256sum",
-            ]);
-            let sums = Ran::new("sha256sum".into(), sums.output().expect("bash starts")).ok().stdout;
-            assert_eq!(sums, expected, "the files that students submitted");
+    for row in rows(&release.file("questions.tsv")) {
+        let [file, command] = row.as_slice() else { panic!("two columns: {row:?}") };
+        let expected = fs::read_to_string(release.file("term").join(file)).expect("each question has an answer");
+        let mut args: Vec<&str> = command.split(' ').collect();
+        if let Some(name) = file.strip_suffix(".sha256") {
+            let folder = stored.dir.path().join(name);
+            args.extend(["--dir", folder.to_str().expect("UTF-8")]);
+            stored.instructor(&args);
+            let script = "find \"$0\" -type f ! -name .lectern-folder | sort | xargs -r -d '\\n' sha256sum";
+            let sums = Command::new("bash").current_dir(stored.dir.path()).args(["-c", script, name]).output();
+            let sums = Ran::new("sha256sum".into(), sums.expect("bash starts")).ok().stdout;
+            assert_eq!(sums, expected, "the files that students submitted for {name}");
             continue;
         }
-        let question = question(&file);
-        let now = stored.instructor(&question.iter().map(String::as_str).collect::<Vec<_>>()).ok().stdout;
-        differences(&parse(&expected, &file), &parse(&now, &file), &file, &mut found);
+        let now = stored.instructor(&args).ok().stdout;
+        differences(&parse(&expected, file), &parse(&now, file), file, &mut found);
     }
-    found.retain(|difference| !is_corrected(difference));
+    found.retain(|difference| !is_corrected(release, difference));
     assert!(found.is_empty(), "{} differences: {:#?}", found.len(), &found[..found.len().min(10)]);
+}
+
+#[test]
+fn term_of_0_1_0_reads_the_same() {
+    check_term(V0_1_0);
+}
+
+#[test]
+fn term_of_0_2_0_reads_the_same() {
+    check_term(V0_2_0);
+}
+
+/// Sends an update without `bonus`, as each kind of client does, to the leader and to each follower.
+/// `scripts/settings-drill` does the same with a real old program.
+#[test]
+fn old_clients_keep_unknown_settings() {
+    let class = Class::on(3);
+    class.instructor.run(&["group", "create", "cs101/extra"]).ok();
+    let token = format!("Bearer {}", class.instructor.token("client"));
+    let runtime = tokio::runtime::Runtime::new().expect("a runtime");
+    let update = |node: u32, user_agent: &str, contract: Option<&str>| {
+        class.instructor.run(&["group", "update", "cs101/extra", "--bonus", "true"]).ok();
+        let groups = class.instructor.run(&["group", "list", "cs101"]).json();
+        let revision = groups["groups"][0]["revision"].as_u64().expect("a revision");
+        let message = v1::UpdateAssignmentGroupRequest {
+            course: "cs101".into(),
+            group: "extra".into(),
+            settings: Some(v1::AssignmentGroupSettings { name: "Extra".into(), ..Default::default() }),
+            revision,
+            ..Default::default()
+        };
+        let mut request = tonic::Request::new(message);
+        let key = format!("update-{revision}");
+        for (name, value) in [("authorization", Some(&*token)), ("idempotency-key", Some(&*key)), (HEADER, contract)] {
+            if let Some(value) = value {
+                request.metadata_mut().insert(name, value.parse().expect("ASCII"));
+            }
+        }
+        let endpoint = Endpoint::from_shared(format!("http://{}", class.cluster.endpoint(node))).expect("an address");
+        runtime.block_on(async {
+            let channel = endpoint.user_agent(user_agent).expect("ASCII").connect().await.expect("the node listens");
+            match GradingServiceClient::new(channel).update_assignment_group(request).await {
+                Ok(response) => {
+                    Ok(response.into_inner().group.and_then(|group| group.settings).expect("settings").bonus)
+                }
+                Err(status) => Err(status.code()),
+            }
+        })
+    };
+    wait::until("the newest feature level", PATIENCE, || {
+        (update(1, "lectern-cli/0.1.0", None) == Ok(true)).then_some(())
+    });
+    for node in 1..=3 {
+        for (user_agent, contract, expected) in [
+            ("lectern-cli/0.1.0", None, Ok(true)),
+            ("lectern-cli/0.2.0", None, Ok(false)),
+            ("grpc-python/1.51.1", None, Ok(false)),
+            ("grpc-python/1.51.1", Some("0.1.0"), Ok(true)),
+            ("grpc-python/1.51.1", Some("0.1.0 AssignmentGroupSettings.bonus"), Ok(false)),
+            ("grpc-python/1.51.1", Some("newest"), Err(tonic::Code::InvalidArgument)),
+        ] {
+            assert_eq!(update(node, user_agent, contract), expected, "node {node}, {user_agent}, {contract:?}");
+        }
+    }
 }

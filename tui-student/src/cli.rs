@@ -447,6 +447,7 @@ pub enum SubmissionCommand {
     /// Choose which attempt counts.
     ///
     /// If you don't choose, the latest attempt that was on time counts. If none was on time, the latest counts.
+    /// After the assignment closes or your grade is posted, only the staff can choose.
     Choose {
         /// Such as `cs101/hw3`.
         assignment: AssignmentRef,

@@ -541,7 +541,12 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
             Message::HandedIn { outcome, place }
         }
         Effect::Choose { key, place, attempt } => {
-            let request = v1::ChooseAttemptRequest { course: place.course, assignment: place.assignment, attempt };
+            let request = v1::ChooseAttemptRequest {
+                course: place.course,
+                assignment: place.assignment,
+                attempt,
+                ..Default::default()
+            };
             let chosen = call_with_key(session, &key, request, reply).await;
             Message::Chosen(chosen.map(|chosen| chosen.counted.unwrap_or_default()))
         }

@@ -256,7 +256,15 @@ pub fn line_comment(it: &v1::LineComment) -> Value {
 pub fn counted(counted: Option<&v1::Counted>) -> Value {
     counted.filter(|counted| counted.attempt > 0).map_or(Value::Null, |counted| {
         let because = name(counted.because().as_str_name(), "COUNTS_BECAUSE");
-        json!({ "attempt": counted.attempt, "because": because, "chosen_at": time(counted.chosen_at_ms) })
+        let chosen_by = counted.chosen_at_ms.map(|_| match counted.chosen_by() {
+            v1::ChosenBy::Unspecified => "student",
+            v1::ChosenBy::Staff => "staff",
+            v1::ChosenBy::Posting => "posting",
+        });
+        json!({
+            "attempt": counted.attempt, "because": because, "chosen_at": time(counted.chosen_at_ms),
+            "chosen_by": chosen_by, "locked": counted.locked,
+        })
     })
 }
 
@@ -381,7 +389,7 @@ pub fn overridden(it: &v1::Override) -> Value {
         "section": if it.section.is_empty() { Value::Null } else { it.section.clone().into() },
         "unlock_at": date(settings.unlock), "due_at": date(settings.due), "lock_at": date(settings.lock),
         "extra_attempts": settings.extra_attempts, "extra_seconds": settings.extra_seconds, "excused": settings.excused,
-        "revision": it.revision,
+        "revision": it.revision, "time_limit_seconds": Some(it.time_limit_seconds).filter(|seconds| *seconds > 0),
     })
 }
 

@@ -116,7 +116,11 @@ fn find_file<'a>(files: &'a [v1::FileRef], name: Option<&str>) -> Result<&'a v1:
 /// Tells a student why another attempt still counts after a new one.
 pub fn still_counts(submission: &v1::Submission, counted: &v1::Counted) -> String {
     let why = match counted.because() {
-        v1::CountsBecause::Chosen => "you chose it".into(),
+        v1::CountsBecause::Chosen => match counted.chosen_by() {
+            v1::ChosenBy::Unspecified => "you chose it".into(),
+            v1::ChosenBy::Staff => "the staff chose it".into(),
+            v1::ChosenBy::Posting => "its grade was posted".into(),
+        },
         v1::CountsBecause::Kept => "its score is kept".into(),
         v1::CountsBecause::OnTime if submission.late => "it was on time, and this one is late".into(),
         _ => format!(
@@ -131,6 +135,9 @@ pub fn still_counts(submission: &v1::Submission, counted: &v1::Counted) -> Strin
 pub fn another_counts(submission: &v1::Submission, counted: &v1::Counted) -> String {
     let place = format!("{}/{}", submission.course_slug, submission.assignment_slug);
     let why = still_counts(submission, counted);
+    if counted.locked {
+        return format!("{why} Only the staff can make this one count. Ask your instructor.");
+    }
     format!("{why} To make this one count: submission choose {place} {}", submission.attempt)
 }
 
@@ -143,7 +150,12 @@ pub fn which_counts(counted: &v1::Counted, student: &str) -> String {
         v1::CountsBecause::Kept => format!("Attempt {} counts: its score is kept.", counted.attempt),
         v1::CountsBecause::Chosen => {
             let when = text::optional_time(counted.chosen_at_ms);
-            format!("Attempt {} counts: {student} chose it at {when}.", counted.attempt)
+            let why = match counted.chosen_by() {
+                v1::ChosenBy::Unspecified => format!("{student} chose it at {when}"),
+                v1::ChosenBy::Staff => format!("the staff chose it at {when}"),
+                v1::ChosenBy::Posting => "its grade was posted before a later attempt arrived".into(),
+            };
+            format!("Attempt {} counts: {why}.", counted.attempt)
         }
     }
 }
@@ -248,13 +260,16 @@ mod tests {
 
     #[test]
     fn a_user_who_chose_an_attempt_is_told_so_as_themselves() {
-        let counted = v1::Counted { attempt: 2, because: v1::CountsBecause::Chosen.into(), chosen_at_ms: None };
+        let counted = v1::Counted { attempt: 2, because: v1::CountsBecause::Chosen.into(), ..Default::default() };
         assert_eq!(which_counts(&counted, "you"), "Attempt 2 counts: you chose it at –.");
+        let by_staff = v1::Counted { chosen_by: v1::ChosenBy::Staff.into(), locked: true, ..counted };
+        assert_eq!(which_counts(&by_staff, "you"), "Attempt 2 counts: the staff chose it at –.");
+        assert!(another_counts(&v1::Submission::default(), &by_staff).ends_with("Ask your instructor."));
     }
 
     #[test]
     fn a_user_who_hands_in_what_does_not_count_is_told_why_and_how_to_change_it() {
-        let counted = v1::Counted { attempt: 1, because: v1::CountsBecause::OnTime.into(), chosen_at_ms: None };
+        let counted = v1::Counted { attempt: 1, because: v1::CountsBecause::OnTime.into(), ..Default::default() };
         for (late, why) in [(true, "this one is late"), (false, "when the upload of this one started")] {
             let (course_slug, assignment_slug) = ("cs101".into(), "hw1".into());
             let arrived =

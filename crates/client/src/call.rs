@@ -10,6 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::uri::PathAndQuery;
 use lectern_proto::MAX_REQUEST_BYTES;
+use lectern_proto::contract;
 use lectern_rpc::{BytesCodec, Call, Kind};
 use lectern_tls::Problem;
 use prost::{DecodeError, Message as _};
@@ -305,6 +306,9 @@ async fn attempt(
     }
     if let Some(key) = key {
         call.metadata_mut().insert("idempotency-key", key.clone());
+    }
+    if let Some(known) = contract::header(raw.path).and_then(|known| MetadataValue::try_from(known).ok()) {
+        call.metadata_mut().insert(contract::HEADER, known);
     }
     let mut grpc = tonic::client::Grpc::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
     let sent = async {

@@ -139,6 +139,7 @@ fn run(context: &Context, command: &Command, body: &Body, store: &mut Overlay<'_
         rows: Vec::new(),
         chunk_is_checked: command.chunk_is_checked,
         gate: command.gate.clone(),
+        unknown_fields: command.unknown_fields.clone(),
         store: &mut *store,
     };
     let handled = handle(&mut tx, body).and_then(|response| {

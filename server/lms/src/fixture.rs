@@ -193,6 +193,18 @@ impl Class {
         self.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
     }
 
+    /// Limits a TA to some sections.
+    pub(crate) fn limit_to(&mut self, user: &str, sections: &[&str]) {
+        let sections = sections.iter().map(|&name| name.to_owned()).collect();
+        let request = v1::UpdateEnrollmentRequest {
+            course: "cs101".into(),
+            user: user.into(),
+            only_sections: Some(v1::SectionLimit { sections }),
+            ..v1::UpdateEnrollmentRequest::default()
+        };
+        self.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
+    }
+
     /// An instructor changes many grades of an assignment at once.
     pub(crate) fn change_grades(&mut self, slug: &str, what: What) -> v1::ChangeGradesResponse {
         let request = v1::ChangeGradesRequest {

@@ -25,6 +25,8 @@ pub struct World {
     pub unconfirmed_at_ms: i64,
     /// The ssh connection that commands come from.
     pub gate: Option<GateConnection>,
+    /// The fields that the sender of commands doesn't know.
+    pub unknown_fields: Vec<String>,
     /// The last index.
     pub index: u64,
     /// Events of the last command.
@@ -46,6 +48,7 @@ impl World {
             now_ms: 1_788_264_000_000,
             unconfirmed_at_ms: 0,
             gate: None,
+            unknown_fields: Vec::new(),
             index: 1,
             events: Vec::new(),
             seeds: 0,
@@ -162,6 +165,7 @@ impl World {
             id_seed: self.id(),
             unconfirmed_at_ms: self.unconfirmed_at_ms,
             gate: self.gate.clone(),
+            unknown_fields: self.unknown_fields.clone(),
             body: Some(body),
             ..Command::default()
         };

@@ -139,6 +139,10 @@ fn passed_on(from: &MetadataMap, client: Option<Statement>) -> MetadataMap {
             onward.insert(name, value.clone());
         }
     }
+    // The leader sees this node's user agent, so the client's contract must be explicit.
+    if let Some(known) = metadata::contract_header(from).and_then(metadata::value) {
+        onward.insert(lectern_proto::contract::HEADER, known);
+    }
     onward.insert(metadata::FORWARDED, MetadataValue::from_static("1"));
     if let Some(Statement { address, proof }) = client {
         for (name, text) in [(metadata::CLIENT_ADDRESS, address), (metadata::CLIENT_ADDRESS_PROOF, proof)] {

@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use lectern_proto::contract;
 use lectern_proto::internal::v1::GateConnection;
 use lectern_raft::NodeId;
 use lectern_rpc::{Call, Kind};
@@ -51,6 +52,8 @@ pub struct Caller {
     pub gate: Option<GateConnection>,
     /// A stale answer will do.
     pub stale: bool,
+    /// The fields of the request that the client doesn't know. Only set for writes.
+    pub unknown_fields: Vec<String>,
 }
 
 impl Caller {
@@ -64,6 +67,7 @@ impl Caller {
             address: None,
             gate: None,
             stale: false,
+            unknown_fields: Vec::new(),
         }
     }
 
@@ -83,6 +87,7 @@ impl Caller {
             address: Origin::of(request).address.map(|address| address.ip()),
             gate: None,
             stale: text(metadata, CONSISTENCY) == Some("stale"),
+            unknown_fields: Vec::new(),
         })
     }
 
@@ -132,6 +137,25 @@ pub fn is_of_a_node<Q: Call>(request: &Request<Q>, key: &ForwardingKey, clocks_m
             .is_some_and(|address| address.is_unspecified()),
         _ => false,
     }
+}
+
+/// Returns the client's contract header, or the one that its user agent implies.
+pub fn contract_header(metadata: &MetadataMap) -> Option<&str> {
+    match metadata.get(contract::HEADER) {
+        Some(value) => Some(value.to_str().unwrap_or_default()),
+        None => contract::header_for_user_agent(text(metadata, "user-agent")?),
+    }
+}
+
+/// Returns the fields of a request that its sender doesn't know.
+pub fn unknown_fields<Q: Call>(request: &Request<Q>) -> Result<Vec<String>, Status> {
+    contract::unknown_fields(Q::PATH, contract_header(request.metadata())).ok_or_else(|| {
+        errors::invalid(
+            lectern_lms::Reason::InvalidArgument.as_str(),
+            "the metadata `lectern-contract` must start with a version; send the release that your client was built for, \
+             such as 0.2.0",
+        )
+    })
 }
 
 fn text<'a>(metadata: &'a MetadataMap, name: &str) -> Option<&'a str> {

@@ -65,6 +65,7 @@ impl Api {
     {
         let mut caller = Caller::of(&request)?;
         caller.require_key(Q::KIND)?;
+        caller.unknown_fields = metadata::unknown_fields(&request)?;
         // Addresses matter where secrets are guessed; other calls carry none.
         let guessable = matches!(Q::KIND, Kind::Secret | Kind::Code) || Q::PATH == StartQuizAttemptRequest::PATH;
         if guessable && self.may_be_of_a_node(&request) {
@@ -133,6 +134,7 @@ impl Api {
             // The service for files has checked it.
             chunk_is_checked: matches!(body, Body::PutChunk(_)),
             gate: caller.gate.clone(),
+            unknown_fields: caller.unknown_fields.clone(),
             body: Some(body),
             ..Command::default()
         };

@@ -32,7 +32,7 @@ pub struct OverrideArgs {
     /// Extra attempts.
     #[arg(long)]
     pub extra_attempts: Option<u32>,
-    /// Extra time in a quiz, such as 15m; 0s for none.
+    /// Extra time in a quiz, such as 15m; 0s for none. It adds to the time from `roster extra-time`.
     #[arg(long, value_parser = lectern_cli::args::duration)]
     pub extra_time: Option<std::time::Duration>,
     /// Whether the student is excused. Excused work doesn't count.

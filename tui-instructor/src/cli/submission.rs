@@ -3,7 +3,7 @@
 use clap::Subcommand;
 use lectern_cli::args::{AssignmentRef, IntoArg, PagesArg};
 
-use super::NbgraderArg;
+use super::{NbgraderArg, ReasonArg};
 
 /// Submissions.
 #[derive(Subcommand, Debug)]
@@ -27,6 +27,22 @@ pub enum SubmissionCommand {
         /// The attempt; by default the one that counts.
         #[arg(long, default_value_t = 0)]
         attempt: u32,
+    },
+    /// Choose which attempt counts for a student and their team.
+    ///
+    /// After closing or posting, students can't do this themselves. A checker's grade follows the attempt. If a person
+    /// graded another attempt, that grade stays and the work returns to the grading queue.
+    Choose {
+        /// Such as `cs101/hw3`.
+        assignment: AssignmentRef,
+        /// Username or id.
+        #[arg(value_parser = clap::builder::NonEmptyStringValueParser::new())]
+        user: String,
+        /// The attempt; 0 removes the choice.
+        attempt: u32,
+        /// The reason for the change.
+        #[command(flatten)]
+        reason: ReasonArg,
     },
     /// Print the text of a submitted file, page by page.
     Read {

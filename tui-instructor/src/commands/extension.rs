@@ -33,7 +33,9 @@ async fn decide(course: &CourseArg, request_id: String, accept: bool, reason: St
 pub fn accepted_in_words(attempt: u32, whose: &str, counted: Option<v1::Counted>) -> String {
     match counted.map(|counted| counted.attempt).filter(|counts| *counts != attempt) {
         Some(counts) => {
-            format!("Accepted. Attempt {counts}{whose} still counts until the student chooses attempt {attempt}.")
+            format!(
+                "Accepted. Attempt {counts}{whose} still counts. `submission choose` makes attempt {attempt} count."
+            )
         }
         None => format!("Accepted as attempt {attempt}{whose}."),
     }
@@ -46,7 +48,7 @@ mod tests {
     #[test]
     fn accepted_work_that_nobody_will_grade_says_so() {
         let words = |attempt| accepted_in_words(2, " of Ada", Some(v1::Counted { attempt, ..v1::Counted::default() }));
-        assert_eq!(words(1), "Accepted. Attempt 1 of Ada still counts until the student chooses attempt 2.");
+        assert_eq!(words(1), "Accepted. Attempt 1 of Ada still counts. `submission choose` makes attempt 2 count.");
         assert_eq!(words(2), "Accepted as attempt 2 of Ada.");
     }
 }

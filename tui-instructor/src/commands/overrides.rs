@@ -110,7 +110,7 @@ async fn set(
         tell_if_earlier(assignment, due_at_ms, session).await;
     }
     session.show(json!({ "override": json::overridden(&set) }), || {
-        format!("{assignment} for {}: {}.", name(&set), in_words(&set.settings.unwrap_or_default()))
+        format!("{assignment} for {}: {}.", name(&set), describe(&set))
     })
 }
 
@@ -139,7 +139,7 @@ async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     let all = all(assignment, session).await?;
     let value = json::list("overrides", all.iter().map(json::overridden).collect());
     session.show(value, || {
-        let rows = all.iter().map(|it| vec![name(it), in_words(&it.settings.unwrap_or_default())]);
+        let rows = all.iter().map(|it| vec![name(it), describe(it)]);
         text::table(&[keep("for"), cut("instead")], rows, "No extensions yet.")
     })
 }
@@ -191,8 +191,8 @@ fn extra_time(quiz: &AssignmentRef, all: &[v1::Override]) -> Option<String> {
     let names: Vec<String> = more.map(|it| format!("{} ({} more)", name(it), text::span(seconds(it).into()))).collect();
     (!names.is_empty()).then(|| {
         format!(
-            "Extra time did not change with the time limit: {}. Change it with `extend set {quiz} --extra-time`, or \
-             give a share of each quiz's time with `roster extra-time {} STUDENT 50`.",
+            "Extra time did not change with the time limit: {}. Change it with `extend set {quiz} --extra-time`. \
+             `roster extra-time {} STUDENT 50` adds a share of each quiz's time on top of it.",
             names.join(", "),
             quiz.course
         )
@@ -204,6 +204,15 @@ fn name(it: &v1::Override) -> String {
         Some(student) => text::clean(&student.username),
         None => format!("all of {}", text::clean(&it.section)),
     }
+}
+
+/// Describes an extension. With extra time, it includes the student's whole time limit.
+fn describe(it: &v1::Override) -> String {
+    let settings = it.settings.unwrap_or_default();
+    if settings.extra_seconds == 0 || it.time_limit_seconds == 0 {
+        return in_words(&settings);
+    }
+    format!("{} (time limit: {} in total)", in_words(&settings), text::span(it.time_limit_seconds.into()))
 }
 
 /// Such as `due 2026-10-01 23:59, 1 more attempt`.

@@ -24,6 +24,13 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
                 format!("{}\n{}", submission::which_counts(&counted, "the student"), submission::describe(&found))
             })
         }
+        SubmissionCommand::Choose { assignment, user, attempt, reason } => {
+            let (course, assignment) = (assignment.course, assignment.assignment);
+            let request = v1::ChooseAttemptRequest { course, assignment, attempt, user, reason: reason.reason };
+            let counted = session.call(request).await?.counted.unwrap_or_default();
+            let value = serde_json::json!({ "counted": json::counted(Some(&counted)) });
+            session.show(value, || submission::which_counts(&counted, "the student"))
+        }
         SubmissionCommand::Read { assignment, user, attempt, file, pages } => {
             let found = submission::get(&assignment, &user, attempt, session).await?;
             submission::read_file(&found, file.as_deref(), pages, session).await

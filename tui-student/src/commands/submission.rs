@@ -23,8 +23,12 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
             submission::read_file(&found, file.as_deref(), pages, session).await
         }
         SubmissionCommand::Choose { assignment, attempt } => {
-            let request =
-                v1::ChooseAttemptRequest { course: assignment.course, assignment: assignment.assignment, attempt };
+            let request = v1::ChooseAttemptRequest {
+                course: assignment.course,
+                assignment: assignment.assignment,
+                attempt,
+                ..Default::default()
+            };
             let counted = session.call(request).await?.counted.unwrap_or_default();
             session
                 .show(json!({ "counted": json::counted(Some(&counted)) }), || submission::which_counts(&counted, "you"))

@@ -340,6 +340,9 @@ impl Screen<Student> for AssignmentScreen {
             WITHDRAW if !matches!(self.items.selected(), Some(Item::Pledge(_))) => {
                 Some("Select an unfinished upload.".into())
             }
+            CHOOSE if self.attempts.value().is_some_and(|attempts| attempts.counted.locked) => {
+                Some("After closing or posting, only the staff can change which attempt counts.".into())
+            }
             CHOOSE => match self.items.selected() {
                 Some(Item::Attempt { counts: false, .. })
                     if self.attempts.value().is_some_and(Attempts::are_several) =>

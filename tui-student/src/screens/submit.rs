@@ -377,6 +377,9 @@ fn consequence(assignment: &v1::Assignment, now_ms: i64) -> String {
     if mine.lock_at_ms.is_some_and(|lock| lock < now_ms) {
         return AFTER_LOCK.into();
     }
+    if mine.resubmission_needs_staff {
+        return "Your grade is posted. This attempt will count only if the staff choose it.".into();
+    }
     if words::due_of(assignment).is_none_or(|due| due >= now_ms) {
         let (used, allowed) = (mine.attempts_used, mine.allowed_attempts);
         let counted = || (allowed > 0).then(|| format!("This is attempt {} of {allowed}.", used + 1));
@@ -387,7 +390,10 @@ fn consequence(assignment: &v1::Assignment, now_ms: i64) -> String {
         };
     }
     if mine.submitted_at_ms.is_some() && !mine.late {
-        return "The due date has passed. Your earlier attempt was on time and still counts, unless you choose this one.".into();
+        let unless = if mine.score.is_some() { "the staff choose" } else { "you choose" };
+        return format!(
+            "The due date has passed. Your earlier attempt was on time and still counts, unless {unless} this one."
+        );
     }
     let cost = words::cost_of_lateness(assignment).map_or_else(String::new, |cost| format!(": {cost}"));
     format!("The due date has passed, so it will be late{cost}.")

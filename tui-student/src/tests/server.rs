@@ -158,7 +158,7 @@ fn queued() -> Vec<Queued> {
 }
 
 fn chosen(attempt: u32) -> v1::Counted {
-    v1::Counted { attempt, because: v1::CountsBecause::Chosen.into(), chosen_at_ms: Some(NOW_MS) }
+    v1::Counted { attempt, because: v1::CountsBecause::Chosen.into(), chosen_at_ms: Some(NOW_MS), ..Default::default() }
 }
 
 fn saved(mood: Mood, text: &str, base: u64) -> Result<v1::SaveDraftResponse, Failure> {

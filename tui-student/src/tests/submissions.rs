@@ -65,6 +65,20 @@ fn the_attempt_that_counts_is_marked_and_another_is_chosen_after_a_question() {
     harness.assert_shows("Attempt 2 counts");
 }
 
+#[test]
+fn locked_attempt_cannot_be_chosen() {
+    let mut attempts = in_time_and_late();
+    attempts.counted.locked = true;
+    let mut harness = open(AssignmentScreen::new(place()));
+    harness.settle(|effect| match effect {
+        Effect::Attempts(_) => Some(vec![Message::Attempts(Ok(attempts.clone()))]),
+        other => answer(Mood::Ready, other),
+    });
+    harness.keys("tab c");
+    harness.assert_hides("Make attempt 2");
+    harness.assert_shows("only the staff can change");
+}
+
 /// This is typed as the note to the grader.
 fn noting(typed: &str) -> Harness<Student> {
     let mut harness = open(AssignmentScreen::new(place()));

@@ -38,6 +38,13 @@ pub enum Audience {
     UserAndStaff(String),
     /// The staff who see this student.
     StaffOf(String),
+    /// The readers of a private thread that may be a similarity case.
+    Case {
+        /// The id of the thread's author.
+        author: String,
+        /// The thread's number.
+        number: u64,
+    },
     /// One person.
     User(String),
     /// Admins.
@@ -79,6 +86,8 @@ pub struct Tx<'o, 'b> {
     pub chunk_is_checked: bool,
     /// The ssh connection that the command came from.
     pub gate: Option<GateConnection>,
+    /// The fields of the request that its sender doesn't know. See `rules/unknown_fields.rs`.
+    pub unknown_fields: Vec<String>,
     /// The tables with the changes made so far. Use [`Tx::put`] and [`Tx::delete`] to change them.
     pub store: &'o mut Overlay<'b>,
 }

@@ -1,6 +1,7 @@
 //! The actor, and the part of a course that they may see.
 
 pub mod actor;
+pub(crate) mod cases;
 pub(crate) mod context;
 pub mod delegation;
 pub(crate) mod enrollment;

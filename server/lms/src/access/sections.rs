@@ -56,6 +56,11 @@ pub(crate) fn ids(member: &EnrollmentRecord) -> impl Iterator<Item = &String> {
     [&member.section_id].into_iter().chain(&member.more_section_ids)
 }
 
+/// Returns a member's further sections, without the one that becomes their first.
+pub(crate) fn others(member: &EnrollmentRecord, first_id: &str) -> Vec<String> {
+    member.more_section_ids.iter().filter(|id| *id != first_id).cloned().collect()
+}
+
 /// Returns whether the person with this enrolment sees that person in the course.
 pub(crate) fn sees(store: &dyn Store, enrollment: &EnrollmentRecord, user_id: &str) -> StoreResult<bool> {
     if !is_limited(enrollment) {

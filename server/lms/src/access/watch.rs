@@ -3,7 +3,7 @@
 use lectern_proto::v1::{CourseState, EnrollmentType, EventKind};
 
 use crate::access::context::{Audience, Event};
-use crate::access::{enrollment, sections};
+use crate::access::{cases, enrollment, sections};
 use crate::store::keys::{key1, key2};
 use crate::store::{Store, StoreError, StoreExt, tables};
 
@@ -15,6 +15,12 @@ use crate::store::{Store, StoreError, StoreExt, tables};
 pub fn may_see(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> Result<bool, StoreError> {
     let named = match &event.audience {
         Audience::Admins => return Ok(admin),
+        Audience::Case { author, number } => {
+            let thread = store.record(tables::Threads, &key2(&event.course_id, *number))?.unwrap_or_default();
+            let as_private = Event { audience: Audience::UserAndStaff(author.clone()), ..event.clone() };
+            return Ok(cases::may_read(store, &thread, user_id, admin)? != Some(false)
+                && may_see(store, user_id, admin, &as_private)?);
+        }
         Audience::User(user) | Audience::UserAndStaff(user) => user == user_id,
         Audience::Course | Audience::Staff | Audience::StaffOf(_) => false,
     };
@@ -32,7 +38,7 @@ pub fn may_see(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> 
         Audience::Staff | Audience::StaffOf(_) => staff,
         Audience::UserAndStaff(_) => staff || (named && member),
         Audience::User(_) => named && member,
-        Audience::Admins => admin,
+        Audience::Admins | Audience::Case { .. } => admin,
     })
 }
 
@@ -53,7 +59,7 @@ fn membership(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> R
         Audience::UserAndStaff(student) | Audience::StaffOf(student) => {
             teaches && sections::sees(store, &enrollment, student)?
         }
-        Audience::Course | Audience::Staff | Audience::User(_) | Audience::Admins => teaches,
+        Audience::Course | Audience::Staff | Audience::User(_) | Audience::Admins | Audience::Case { .. } => teaches,
     };
     let course = store.record(tables::Courses, &key1(course_id))?;
     Ok(match course.unwrap_or_default().state() {

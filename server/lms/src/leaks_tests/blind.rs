@@ -53,7 +53,12 @@ impl Scene {
             };
             scene.run::<v1::SubmitResponse>("bob", Body::Submit(request));
         }
-        let choose = v1::ChooseAttemptRequest { course: COURSE.into(), assignment: "blind".into(), attempt: 1 };
+        let choose = v1::ChooseAttemptRequest {
+            course: COURSE.into(),
+            assignment: "blind".into(),
+            attempt: 1,
+            ..Default::default()
+        };
         scene.run::<v1::ChooseAttemptResponse>("bob", Body::ChooseAttempt(choose));
         for slug in ["blind", "blind-team"] {
             let grade = v1::SetGradeRequest {

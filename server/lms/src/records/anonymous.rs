@@ -25,14 +25,13 @@ use crate::access::enrollment;
 use crate::records::assignment_settings::takes;
 use crate::records::{assignment_counts, lateness, receipt_key, submission, team};
 use crate::store::keys::{key1, key2, key3};
+use crate::store::lookup::ANONYMOUS_PREFIX as PREFIX;
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
-/// The beginning of a number that stands in for a username. No username has a `~`.
-const PREFIX: &str = "anon~";
 /// Attempts whose students get their numbers in one go.
 pub(crate) const BATCH: usize = 200;
 /// Numbers of four digits that are tried before longer ones.
@@ -80,11 +79,7 @@ pub(crate) fn number(store: &dyn Store, assignment_id: &str, user_id: &str) -> S
 
 /// Returns whose number `name` is. A number keeps its meaning when the names are shown: a grader's open screen goes on.
 pub(crate) fn user_of(store: &dyn Store, assignment: &AssignmentRecord, name: &str) -> StoreResult<Option<String>> {
-    let Some(number) = name.strip_prefix(PREFIX).and_then(|digits| digits.parse::<u32>().ok()) else {
-        return Ok(None);
-    };
-    let user_id = store.get(Table::AnonymousPeople, &key2(&*assignment.assignment_id, number))?;
-    Ok(user_id.map(|id| String::from_utf8_lossy(&id).into_owned()))
+    lookup::anonymous_user(store, &assignment.assignment_id, name)
 }
 
 /// Returns whether somebody is called by a number.

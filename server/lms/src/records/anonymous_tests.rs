@@ -233,7 +233,8 @@ fn the_audit_trail_names_the_number_and_adds_the_student_when_the_names_are_show
     let mut class = class();
     submit(&mut class, "ada");
     submit(&mut class, "ada");
-    let choose = v1::ChooseAttemptRequest { course: "cs101".into(), assignment: SLUG.into(), attempt: 1 };
+    let choose =
+        v1::ChooseAttemptRequest { course: "cs101".into(), assignment: SLUG.into(), attempt: 1, ..Default::default() };
     class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choose)).unwrap();
     let trail = |class: &Class| {
         let request = v1::ListAuditRequest { course: "cs101".into(), ..Default::default() };
@@ -260,7 +261,8 @@ fn a_user_who_chooses_for_their_team_is_named_beside_no_number_of_it() {
     create(&mut class, AssignmentSettings { team_set: "labs".into(), ..settings() }).unwrap();
     submit(&mut class, "ada");
     submit(&mut class, "ada");
-    let choose = v1::ChooseAttemptRequest { course: "cs101".into(), assignment: SLUG.into(), attempt: 1 };
+    let choose =
+        v1::ChooseAttemptRequest { course: "cs101".into(), assignment: SLUG.into(), attempt: 1, ..Default::default() };
     class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choose)).unwrap();
     let request = v1::ListAuditRequest { course: "cs101".into(), ..Default::default() };
     let mut trail = class.world.ask("ines", |view| audit::list_audit(view, &request)).unwrap().entries;

@@ -2,7 +2,7 @@
 //!
 //! The latest attempt in time counts; if none was in time, the latest. So a late attempt never replaces one that was in
 //! time automatically: both are kept, and the student can choose. A choice stands until the student chooses again or
-//! submits in time.
+//! submits in time. After closing or posting, only staff can choose (`attempt_lock.rs`).
 //!
 //! The latest is the one submitted last, and not the one that arrived last: an upload declared before newer work does
 //! not replace it. Neither does an older attempt that becomes timely only because the due date moved.
@@ -40,9 +40,10 @@ pub fn of(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<
     };
     let attempts = latest.attempt;
     let record = store.record(tables::Counted, &key2(assignment_id, user_id))?;
+    let chosen_by = record.as_ref().map_or(0, |record| record.chosen_by);
     let (submission, because, chosen_at_ms) = match record {
         None => (Some(latest), CountsBecause::Latest, None),
-        Some(CountedRecord { attempt, chosen_at_ms, kept }) => {
+        Some(CountedRecord { attempt, chosen_at_ms, kept, .. }) => {
             let submission = store.record(tables::Submissions, &key3(assignment_id, user_id, attempt))?;
             let because = match (kept, chosen_at_ms) {
                 (true, _) => CountsBecause::Kept,
@@ -53,7 +54,8 @@ pub fn of(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<
         }
     };
     let attempt = submission.as_ref().map_or(0, |submission| submission.attempt);
-    Ok(EffectiveAttempt { submission, counted: Counted { attempt, because: because.into(), chosen_at_ms }, attempts })
+    let counted = Counted { attempt, because: because.into(), chosen_at_ms, chosen_by, locked: false };
+    Ok(EffectiveAttempt { submission, counted, attempts })
 }
 
 /// The same as the caller may know it. Which attempt at a quiz counts tells which was better: a student who may know
@@ -108,7 +110,7 @@ pub(crate) fn by_rule(
     since_ms: i64,
 ) -> StoreResult<Option<CountedRecord>> {
     if let Some(attempt) = best::attempt(store, assignment_id, user_id)? {
-        let kept = CountedRecord { attempt, chosen_at_ms: None, kept: true };
+        let kept = CountedRecord { attempt, kept: true, ..CountedRecord::default() };
         return Ok((attempt != now.attempts).then_some(kept));
     }
     let mut first = now.submission.as_ref().map(rank).unwrap_or_default();

@@ -23,7 +23,8 @@ fn submit(class: &mut Class) -> Counted {
 }
 
 fn choose(class: &mut Class, who: &str, attempt: u32) -> std::result::Result<Counted, String> {
-    let request = v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "hw1".into(), attempt };
+    let request =
+        v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "hw1".into(), attempt, ..Default::default() };
     class
         .world
         .run::<v1::ChooseAttemptResponse>(who, Body::ChooseAttempt(request))

@@ -10,7 +10,7 @@ use crate::records::quizzes::quiz;
 use crate::records::team_dates;
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreExt, StoreResult, paging, tables};
+use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
 
 /// Returns what is in effect for a student of the course: their own settings, each date left out taken from their
 /// section's, and the extra time that they have in each quiz.
@@ -23,8 +23,16 @@ pub(crate) fn in_effect(
         0 => OverrideSettings::default(),
         _ => team_dates::most_generous(store, assignment, user_id, of_student(store, assignment, user_id)?)?,
     };
-    let extra_seconds = changed.extra_seconds.max(always_extra(store, assignment, user_id)?);
+    let extra_seconds = combine_extra(store, changed.extra_seconds, always_extra(store, assignment, user_id)?)?;
     Ok(OverrideSettings { extra_seconds, ..changed })
+}
+
+/// Combines extra seconds from two sources. Below [`levels::EXTRA_TIME_ADDS_UP`], only the larger counts.
+fn combine_extra(store: &dyn Store, first: u32, second: u32) -> StoreResult<u32> {
+    if first > 0 && second > 0 && store.feature_level()? >= levels::EXTRA_TIME_ADDS_UP {
+        return Ok(first.saturating_add(second));
+    }
+    Ok(first.max(second))
 }
 
 /// Returns the seconds that a student has more in this quiz because they have more in each.
@@ -57,7 +65,9 @@ pub(crate) fn of_student(
     for id in enrollment.iter().flat_map(sections::ids) {
         sections.push(read(id)?);
     }
-    Ok(merged(read(user_id)?, of_sections(sections)))
+    let (own, sections) = (read(user_id)?, of_sections(sections));
+    let extra_seconds = combine_extra(store, own.extra_seconds, sections.extra_seconds)?;
+    Ok(OverrideSettings { extra_seconds, ..merged(own, sections) })
 }
 
 /// Returns when dates of the student's own override or their section's last moved.

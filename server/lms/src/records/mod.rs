@@ -5,6 +5,7 @@ pub(crate) mod anonymous;
 pub(crate) mod assignment;
 pub(crate) mod assignment_counts;
 pub(crate) mod assignment_settings;
+pub(crate) mod attempt_lock;
 pub(crate) mod checks;
 pub(crate) mod course_totals;
 pub mod dates;

@@ -15,6 +15,7 @@ use crate::access::enrollment;
 use crate::records::account;
 use crate::requests::{auth, enrollments};
 use crate::rules::audit::{self, Entry};
+use crate::rules::unknown_fields;
 use crate::store::keys::key1;
 use crate::store::lookup::{self, CLUSTER_KEY};
 use crate::store::paging::{self, PageRequest};
@@ -148,7 +149,8 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
     if let Some(name) = &request.sortable_name {
         user.sortable_name = validate::optional_line("sortable_name", name)?;
     }
-    user.rights = Some(request.rights.or(user.rights).unwrap_or_default());
+    let rights = unknown_fields::keep_optional(tx, request.rights.as_ref(), user.rights.as_ref())?;
+    user.rights = Some(rights.or(user.rights).unwrap_or_default());
     if user.rights.unwrap_or_default().tutor != before.rights.unwrap_or_default().tutor {
         return refuse(because::tutor_from_the_start());
     }

@@ -17,12 +17,12 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
 use crate::records::{
-    anonymous, assignment, assignment_counts, effective_attempt, file, group, late_work, lateness, policy, rubric,
-    submission, team,
+    anonymous, assignment, assignment_counts, attempt_lock, effective_attempt, file, group, late_work, lateness,
+    policy, rubric, submission, team,
 };
 use crate::requests::{drafts, teams, uploads};
 use crate::rules::quizzes::closing;
-use crate::rules::{anonymity, audit, checks, deadline_sweep, missing, schedule, stored_files};
+use crate::rules::{anonymity, audit, checks, deadline_sweep, missing, schedule, stored_files, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -82,7 +82,8 @@ pub(crate) fn update_assignment(
     let before = assignment::open(&*tx.store, &access, &request.assignment)?;
     validate::optional_line("reason", &request.reason)?;
     check_revision(request.revision, before.revision, || Ok(because::assignment_changed(&before.slug)))?;
-    let mut settings = check_settings(request.settings.as_ref())?;
+    let settings = unknown_fields::keep_optional(tx, request.settings.as_ref(), before.settings.as_ref())?;
+    let mut settings = check_settings(settings.as_ref())?;
     settings.group = group::named(&*tx.store, &access.course.course_id, &settings.group)?;
     check_quiz(&*tx.store, Some(&before), &settings)?;
     settings.team_set = team::set_id(&*tx.store, &access.course, &settings.team_set)?;
@@ -211,6 +212,7 @@ fn my_state(
     let late_work = late_work::waiting(view.store, &assignment.course_id, user_id)?;
     Ok(v1::MySubmissionState {
         late_work_waits: late_work.contains(&assignment.assignment_id),
+        resubmission_needs_staff: attempt_lock::holds_all(view.store, assignment, user_id)?,
         attempts_used: attempts,
         submitted_at_ms: submission.as_ref().map(|submission| submission.submitted_at_ms),
         late: submission.as_ref().is_some_and(lateness::is_late),

@@ -1,10 +1,11 @@
 //! Reading submissions: one, every attempt of a student, the one that counts of every student.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord};
-use lectern_proto::v1::{self, Counted, EventKind};
+use lectern_proto::v1::{self, ChosenBy, Counted, EventKind};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
+use crate::records::attempt_lock::{self, Lock};
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, grade, queue, submission, team};
@@ -15,7 +16,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::words::{because, trail};
-use crate::store::{Order, StoreExt, decode, lookup};
+use crate::store::{Order, StoreExt, decode, levels, lookup, validate};
 
 /// Returns one attempt: the caller's, or for staff anyone's.
 pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Result<v1::GetSubmissionResponse> {
@@ -37,6 +38,7 @@ pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Re
     })?;
     let marking = rubrics::marking(view, &access, &assignment, &user_id, submission.attempt)?;
     let submission = Some(submission::to_proto(view, &access, &assignment, submission)?);
+    let counted = attempt_lock::mark(view.store, &access.course, &assignment, &user_id, view.now_ms, counted)?;
     let counted = Some(counted).filter(|counted| counted.attempt > 0);
     Ok(v1::GetSubmissionResponse { submission, attempts, counted, marking })
 }
@@ -63,6 +65,7 @@ pub fn list_attempts(view: &View<'_>, request: &v1::ListAttemptsRequest) -> Resu
         )?);
     }
     let counted = effective_attempt::as_shown(view, &access, &assignment, &user_id)?.counted;
+    let counted = attempt_lock::mark(view.store, &access.course, &assignment, &user_id, view.now_ms, counted)?;
     let counted = Some(counted).filter(|counted| counted.attempt > 0);
     Ok(v1::ListAttemptsResponse { attempts, next_page_token, pledges, counted })
 }
@@ -91,19 +94,35 @@ pub fn list_submissions(view: &View<'_>, request: &v1::ListSubmissionsRequest) -
     Ok(v1::ListSubmissionsResponse { submissions, next_page_token })
 }
 
-/// The student says which attempt counts.
+/// A choice of the attempt that counts.
+struct Choice {
+    /// 0 removes the choice.
+    attempt: u32,
+    by: ChosenBy,
+    reason: String,
+}
+
+/// Chooses the attempt that counts. Students choose for themselves until closing or posting. Staff name the student.
 pub(crate) fn choose_attempt(
     tx: &mut Tx<'_, '_>,
     request: &v1::ChooseAttemptRequest,
 ) -> Result<v1::ChooseAttemptResponse> {
-    let access = tx.course(&request.course, Role::Student)?;
+    let by_staff = !request.user.is_empty() && tx.context.feature_level >= levels::ATTEMPT_LOCK;
+    let access = tx.course(&request.course, if by_staff { Role::Staff } else { Role::Student })?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
     if quiz::is_quiz(&assignment) {
         return Err(because::quiz_chooses_itself(&assignment.slug).into());
     }
-    let user_id = tx.actor.user_id().to_owned();
+    let (user_id, by, reason) = if by_staff {
+        let reason = validate::optional_line("reason", &request.reason)?;
+        (named_student(tx, &access, &assignment, request)?, ChosenBy::Staff, reason)
+    } else {
+        require_unlocked(tx, &access, &assignment)?;
+        (tx.actor.user_id().to_owned(), ChosenBy::Unspecified, String::new())
+    };
+    let choice = Choice { attempt: request.attempt, by, reason };
     let attempts = submission::used(&*tx.store, &assignment.assignment_id, &user_id)?;
-    let counted = choose(tx, &access, &assignment, &user_id, request.attempt)?;
+    let counted = choose(tx, &access, &assignment, &user_id, &choice)?;
     // A choice for a team's work applies to every member who has it. A student who left the team decides only for
     // themselves.
     let of = if request.attempt == 0 { attempts } else { request.attempt };
@@ -111,9 +130,36 @@ pub(crate) fn choose_attempt(
     let team = team::together(&*tx.store, &assignment.assignment_id, &user_id)?;
     others.retain(|other| team.contains(other));
     for other in others {
-        choose(tx, &access, &assignment, &other, request.attempt)?;
+        if access.sees_user(&*tx.store, &other)? {
+            choose(tx, &access, &assignment, &other, &choice)?;
+        }
     }
+    let counted = attempt_lock::mark(&*tx.store, &access.course, &assignment, &user_id, tx.now_ms(), counted)?;
     Ok(v1::ChooseAttemptResponse { counted: Some(counted) })
+}
+
+/// Returns the id of the student that staff choose for. The student must have the attempt.
+fn named_student(
+    tx: &Tx<'_, '_>,
+    access: &CourseAccess,
+    assignment: &AssignmentRecord,
+    request: &v1::ChooseAttemptRequest,
+) -> Result<String> {
+    let student = anonymous::student_of(&tx.view(), access, assignment, &request.user)?;
+    let key = key3(&assignment.assignment_id, &student.user_id, request.attempt);
+    if request.attempt > 0 && !tx.store.contains(tables::Submissions, &key)? {
+        return Err(because::student_has_no_attempt(&student.username, &request.attempt, &assignment.slug).into());
+    }
+    Ok(student.user_id)
+}
+
+/// Refuses a student's own choice after closing or posting.
+fn require_unlocked(tx: &Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<()> {
+    match attempt_lock::of(&*tx.store, &access.course, assignment, tx.actor.user_id(), tx.now_ms())? {
+        Some(Lock::Closed) => Err(because::choice_after_closing(&assignment.slug).into()),
+        Some(Lock::Posted) => Err(because::choice_after_posting(&assignment.slug).into()),
+        None => Ok(()),
+    }
 }
 
 fn choose(
@@ -121,9 +167,9 @@ fn choose(
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     user_id: &str,
-    attempt: u32,
+    choice: &Choice,
 ) -> Result<Counted> {
-    let record = chosen(tx, assignment, user_id, attempt)?;
+    let record = chosen(tx, assignment, user_id, choice)?;
     let (before, after) = what_counts::settle(tx, assignment, user_id, record)?;
     pay_again(tx, access, assignment, user_id, &after)?;
     let username = lookup::person(&*tx.store, user_id)?.username;
@@ -133,7 +179,7 @@ fn choose(
         subject: &format!("{}/{} {username}", access.course.slug, assignment.slug),
         before: &effective_attempt::in_words(&before.counted),
         after: &effective_attempt::in_words(&after.counted),
-        reason: &"",
+        reason: &choice.reason,
     };
     anonymity::write_audit(tx, assignment, user_id, entry)?;
     let audience = Audience::UserAndStaff(user_id.to_owned());
@@ -169,9 +215,9 @@ fn chosen(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &str,
-    attempt: u32,
+    choice: &Choice,
 ) -> Result<Option<CountedRecord>> {
-    let slug = &assignment.slug;
+    let (slug, attempt) = (&assignment.slug, choice.attempt);
     let attempts = submission::used(&*tx.store, &assignment.assignment_id, user_id)?;
     if attempts == 0 {
         return Err(because::nothing_submitted(&slug).into());
@@ -184,7 +230,8 @@ fn chosen(
         if !tx.store.contains(tables::Submissions, &key3(&assignment.assignment_id, user_id, attempt))? {
             return Err(because::no_attempt_of_yours(&attempt, &slug).into());
         }
-        return Ok(Some(CountedRecord { attempt, chosen_at_ms: Some(tx.now_ms()), kept: false }));
+        let (chosen_at_ms, chosen_by) = (Some(tx.now_ms()), choice.by.into());
+        return Ok(Some(CountedRecord { attempt, chosen_at_ms, chosen_by, kept: false }));
     }
     let now = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
     Ok(effective_attempt::by_rule(&*tx.store, &assignment.assignment_id, user_id, &now, 0)?)

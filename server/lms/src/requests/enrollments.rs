@@ -22,7 +22,7 @@ use crate::records::quizzes::quiz;
 use crate::records::{account, assignment};
 use crate::rules::audit::{self, Entry};
 use crate::rules::quizzes::closing;
-use crate::rules::{counts, deadline_sweep};
+use crate::rules::{counts, deadline_sweep, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
@@ -89,6 +89,9 @@ pub(crate) fn update_enrollment(
     if let Some(section) = &request.section {
         after.section_id = section_named(tx, &access.course, section)?;
         after.more_section_ids = more_sections(tx, &access.course, &after.section_id, &request.more_sections)?;
+        if request.more_sections.is_empty() && unknown_fields::is_unknown(tx, "UpdateEnrollmentRequest.more_sections") {
+            after.more_section_ids = sections::others(&before, &after.section_id);
+        }
     } else if !request.more_sections.is_empty() {
         return refuse(because::no_first_section());
     }

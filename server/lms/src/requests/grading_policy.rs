@@ -7,7 +7,7 @@ use lectern_proto::v1::{self, EventKind, GradingPolicy};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::{assignment, group, lateness, policy};
-use crate::rules::{audit, missing};
+use crate::rules::{audit, missing, unknown_fields};
 use crate::store::keys::key1;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{self, because, trail};
@@ -42,7 +42,8 @@ pub(crate) fn update_grading_policy(
     let reason = validate::optional_line("reason", &request.reason)?;
     let before = policy::read(&*tx.store, course_id)?;
     check_revision(request.revision, before.revision, || Ok(because::policy_changed()))?;
-    let Some(policy) = request.policy.clone() else { return refuse(because::no_policy()) };
+    let Some(policy) = &request.policy else { return refuse(because::no_policy()) };
+    let policy = unknown_fields::keep(tx, policy, before.policy.as_ref())?;
     check(&policy)?;
     lateness::check(&policy)?;
     let after = GradingPolicyRecord { policy: Some(policy), revision: before.revision + 1 };

@@ -9,7 +9,7 @@ use lectern_proto::v1::{self, AssignmentGroup, AssignmentGroupSettings, EventKin
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx};
 use crate::records::group;
-use crate::rules::audit;
+use crate::rules::{audit, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{self, because, trail};
@@ -57,7 +57,8 @@ pub(crate) fn update_assignment_group(
     let before = open(&*tx.store, &access, &request.group)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     check_revision(request.revision, before.revision, || Ok(because::group_changed(&before.slug)))?;
-    let settings = checked(&*tx.store, course_id, request.settings.as_ref())?;
+    let settings = unknown_fields::keep_optional(tx, request.settings.as_ref(), before.settings.as_ref())?;
+    let settings = checked(&*tx.store, course_id, settings.as_ref())?;
     let group = AssignmentGroup { settings: Some(settings), revision: before.revision + 1, ..before.clone() };
     write_audit(tx, &access, "group.update", &reason, Some(&before), Some(&group));
     put(tx, course_id, &group);

@@ -135,6 +135,25 @@ fn askers_are_told_that_the_staff_answered_unless_they_have_read_it() {
     assert_eq!(mail(&class), []);
 }
 
+/// The mail's subject would name both students.
+#[test]
+fn case_mail_needs_access() {
+    let mut class = class();
+    let case = v1::CreateThreadRequest {
+        course: "cs101".into(),
+        title: "Similar passages: ada and bob".into(),
+        body: "Look.".into(),
+        ..Default::default()
+    };
+    class.world.run::<v1::CreateThreadResponse>("tom", Body::CreateThread(case)).unwrap();
+    let reply = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "I agree.".into() };
+    class.world.run::<v1::ReplyThreadResponse>("ines", Body::ReplyThread(reply)).unwrap();
+    assert_eq!(mail(&class), [told("tom", MailKind::Answer, "1")]);
+    class.move_to("ada", "A");
+    class.limit_to("tom", &["A"]);
+    assert!(mail(&class).is_empty());
+}
+
 #[test]
 fn a_reminder_goes_to_those_who_submitted_nothing_a_day_before_it_is_due_for_them() {
     let mut class = class();

@@ -13,15 +13,15 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::{enrollment, sections};
 use crate::records::quizzes::quiz;
-use crate::records::{anonymous, assignment, dates};
+use crate::records::{anonymous, assignment, dates, extension};
 use crate::rules::quizzes::closing;
-use crate::rules::{audit, deadline_sweep, gradebook_cells, missing, schedule};
+use crate::rules::{audit, deadline_sweep, gradebook_cells, missing, schedule, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{self, Value, because, names, trail};
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, validate};
 
 /// Attempts that an override may add.
 const MAX_EXTRA_ATTEMPTS: u32 = 1_000;
@@ -37,7 +37,8 @@ pub(crate) fn set_override(tx: &mut Tx<'_, '_>, request: &v1::SetOverrideRequest
     let key = key2(&assignment.assignment_id, whom.id());
     let before = tx.store.record(tables::Overrides, &key)?;
     require_revision(request.base_revision, before.as_ref())?;
-    let settings = request.settings.unwrap_or_default();
+    let stored = before.as_ref().and_then(|before| before.settings.as_ref());
+    let settings = unknown_fields::keep(tx, &request.settings.unwrap_or_default(), stored)?;
     check(&assignment, &settings, &whom)?;
     let ends = settings == OverrideSettings::default();
     let dates_of = |it: &OverrideSettings| [it.unlock, it.due, it.lock];
@@ -249,9 +250,21 @@ fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: OverrideRe
         assignment_slug: assignment.slug.clone(),
         student,
         section: section.unwrap_or_default().name,
+        time_limit_seconds: time_limit_seconds(store, assignment, &record.user_id)?,
         settings: record.settings,
         revision: record.revision,
     })
+}
+
+/// Returns a student's time limit with all extra time, or 0 if there is no student or no limit.
+fn time_limit_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
+    // Responses are stored with their idempotency key, so they must not change below the level.
+    if user_id.is_empty() || !quiz::is_quiz(assignment) || store.feature_level()? < levels::EXTRA_TIME_ADDS_UP {
+        return Ok(0);
+    }
+    let settings = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default();
+    let extra_seconds = extension::in_effect(store, assignment, user_id)?.extra_seconds;
+    Ok(if settings.time_limit_seconds == 0 { 0 } else { settings.time_limit_seconds.saturating_add(extra_seconds) })
 }
 
 #[cfg(test)]

@@ -24,6 +24,7 @@ use crate::requests::roster::planner::Planner;
 use crate::requests::sis::{self, Column};
 use crate::requests::sis_users::{self, People, Who};
 use crate::requests::{accounts, enrollments};
+use crate::rules::unknown_fields;
 use crate::store::keys::key2;
 use crate::store::refusal::{Result, bad_row};
 use crate::store::words::{self, Value, rows, trail};
@@ -355,7 +356,8 @@ fn carry_out(tx: &mut Tx<'_, '_>, plan: Plan) -> Result<()> {
             (None, Some(before)) if member.kind == EnrollmentType::Ta => before.only_section_ids.clone(),
             _ => Vec::new(),
         };
-        let mut section_ids = section_ids.into_iter();
+        let mut section_ids =
+            with_unknown_sections(tx, section_ids, member.before.as_ref().filter(goes_on)).into_iter();
         let after = EnrollmentRecord {
             course_id: plan.course.course_id.clone(),
             user_id,
@@ -416,6 +418,17 @@ fn sections_of(
         ids.push(id);
     }
     Ok(ids)
+}
+
+/// Adds the member's further sections if the importing program knows only one section for each person.
+fn with_unknown_sections(tx: &Tx<'_, '_>, mut ids: Vec<String>, before: Option<&EnrollmentRecord>) -> Vec<String> {
+    if let (Some(before), [only]) = (before, ids.as_slice())
+        && unknown_fields::is_unknown(tx, "ImportRosterRequest.partial")
+    {
+        let others = sections::others(before, only);
+        ids.extend(others);
+    }
+    ids
 }
 
 /// The id of a section, which is made where there is none. It is known by the registrar's id once you start.

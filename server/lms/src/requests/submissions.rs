@@ -16,7 +16,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx};
 use crate::records::assignment_settings::{max_file_bytes, max_text_bytes, takes};
 use crate::records::dates::{self, EffectiveDates};
-use crate::records::{assignment, submission, team};
+use crate::records::{assignment, attempt_lock, submission, team};
 use crate::requests::extensions;
 use crate::requests::uploads::{self, Opening};
 use crate::rules::new_attempt::Work;
@@ -119,6 +119,8 @@ pub(crate) fn submit(tx: &mut Tx<'_, '_>, request: &v1::SubmitRequest) -> Result
         ..SubmissionRecord::default()
     };
     let (submission, counted) = team_work::hand_in(tx, &open.assignment, submission)?;
+    let counted =
+        attempt_lock::mark(&*tx.store, &open.access.course, &open.assignment, &user_id, tx.now_ms(), counted)?;
     let submission = Some(submission::to_proto(&tx.view(), &open.access, &open.assignment, submission)?);
     Ok(v1::SubmitResponse { submission, extension_request: None, counted: Some(counted) })
 }

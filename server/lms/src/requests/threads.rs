@@ -12,6 +12,7 @@
 //! * Writing counts as reading: the author's message and all before it are marked read.
 //! * A question to the tutor is private and waits for nobody else (`threads/tutor.rs`), until a staff member answers or
 //!   the asker hands it over.
+//! * A similarity case is visible only to staff who see both students (`access/cases.rs`).
 //! * Staff can hide messages and threads from the course (`threads/moderation.rs`).
 //! * Staff can publish a question with its answer, for the tutor to show (`threads/published.rs`).
 
@@ -24,6 +25,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, ThreadMessageRecord, ThreadR
 use lectern_proto::v1::{self, AskedOf, EventKind, PersonRef, ThreadState, ThreadVisibility};
 
 use crate::access::actor::CourseAccess;
+use crate::access::cases;
 use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment;
 use crate::requests::regrades;
@@ -326,6 +328,9 @@ pub(crate) fn put(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
 fn tell(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
     let audience = match thread.visibility() {
         ThreadVisibility::Course => Audience::Course,
+        _ if cases::looks_like_case(thread) => {
+            Audience::Case { author: thread.author_user_id.clone(), number: thread.number }
+        }
         _ => Audience::UserAndStaff(thread.author_user_id.clone()),
     };
     tx.event(EventKind::Thread, &thread.course_id, &thread.thread_id, audience);
@@ -345,9 +350,14 @@ fn last_read(view: &View<'_>, thread: &ThreadRecord) -> Result<u32> {
 }
 
 pub(crate) fn may_see(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> StoreResult<bool> {
-    let is_open = (thread.visibility() == ThreadVisibility::Course && !access.has_left())
-        || asks(thread, view.actor.user_id())
-        || access.oversees(view.store, &thread.author_user_id)?;
+    let is_open = match cases::may_read(view.store, thread, view.actor.user_id(), access.admin)? {
+        Some(may_read) => may_read && access.is_staff(),
+        None => {
+            (thread.visibility() == ThreadVisibility::Course && !access.has_left())
+                || asks(thread, view.actor.user_id())
+                || access.oversees(view.store, &thread.author_user_id)?
+        }
+    };
     Ok(is_open && view.actor.goes_to_thread(thread.number))
 }
 

@@ -60,7 +60,8 @@ fn save_grade(class: &mut Class, attempt: u32, base_revision: u64) -> std::resul
 }
 
 fn choose(class: &mut Class, attempt: u32) {
-    let request = v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "hw1".into(), attempt };
+    let request =
+        v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "hw1".into(), attempt, ..Default::default() };
     class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(request)).unwrap();
 }
 

@@ -31,7 +31,11 @@ pub(crate) fn mark(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
 fn subject(event: &Event) -> Option<(String, String)> {
     let kind = match (event.kind, &event.audience) {
         (EventKind::Grade, Audience::User(_) | Audience::UserAndStaff(_)) => "grade",
-        (EventKind::Thread, Audience::Course | Audience::UserAndStaff(_)) if !event.id.is_empty() => "thread",
+        (EventKind::Thread, Audience::Course | Audience::UserAndStaff(_) | Audience::Case { .. })
+            if !event.id.is_empty() =>
+        {
+            "thread"
+        }
         _ => return None,
     };
     Some((event.course_id.clone(), format!("{kind}-{}", event.id)))

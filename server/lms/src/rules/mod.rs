@@ -23,5 +23,6 @@ pub(crate) mod rubrics;
 pub(crate) mod schedule;
 pub mod stored_files;
 pub(crate) mod team_work;
+pub(crate) mod unknown_fields;
 pub(crate) mod usage;
 pub(crate) mod what_counts;

@@ -39,7 +39,10 @@ pub(crate) fn add_attempt(
     submission.index = tx.context.index;
     submission.term = tx.context.term;
     submission.unconfirmed_at_ms = submission.unconfirmed_at_ms.or(tx.context.unconfirmed_at_ms);
-    let counted = what_counts::take_new(tx, &user_id, before, &submission);
+    let counted = match what_counts::hold_new(tx, assignment, &user_id, before, &submission)? {
+        Some(counted) => counted,
+        None => what_counts::take_new(tx, &user_id, before, &submission),
+    };
     let counts = counted.attempt == submission.attempt;
     if counts {
         submission.late_days = lateness::days_spent(&*tx.store, assignment, &user_id, &submission)?;

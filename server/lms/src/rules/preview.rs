@@ -23,6 +23,7 @@ pub(crate) fn of<T>(view: &View<'_>, command: impl FnOnce(&mut Tx<'_, '_>) -> Re
         rows: Vec::new(),
         chunk_is_checked: false,
         gate: None,
+        unknown_fields: Vec::new(),
         store: &mut tables,
     })
 }

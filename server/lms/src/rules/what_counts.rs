@@ -1,15 +1,46 @@
 //! Deciding which attempt counts.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, SubmissionRecord};
-use lectern_proto::v1::{Counted, CountsBecause};
+use lectern_proto::v1::{ChosenBy, Counted, CountsBecause};
 
 use crate::access::context::Tx;
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::quiz;
-use crate::records::{lateness, submission};
+use crate::records::{attempt_lock, lateness, submission};
 use crate::rules::{checks, counts, gradebook_cells};
 use crate::store::keys::{key2, key3};
 use crate::store::{StoreExt, StoreResult, tables};
+
+/// Keeps the attempt that counts if its posted grade is protected from the new one. Returns None if it isn't.
+///
+/// The attempt is stored as a choice, so that a better check result doesn't replace it either.
+pub(crate) fn hold_new(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    before: &EffectiveAttempt,
+    new: &SubmissionRecord,
+) -> StoreResult<Option<Counted>> {
+    let Some(counted) = &before.submission else { return Ok(None) };
+    // Late work that an instructor accepts is never held.
+    let actor = tx.actor.user_id();
+    let is_by_student = actor == user_id || new.member_user_ids.iter().any(|member| member == actor);
+    if !is_by_student || !attempt_lock::holds(&*tx.store, assignment, user_id, counted, new)? {
+        return Ok(None);
+    }
+    if before.counted.because() == CountsBecause::Chosen {
+        return Ok(Some(before.counted));
+    }
+    let (attempt, chosen_at_ms, chosen_by) = (counted.attempt, Some(tx.now_ms()), ChosenBy::Posting.into());
+    let record = CountedRecord { attempt, chosen_at_ms, chosen_by, kept: false };
+    tx.put(tables::Counted, key2(&new.assignment_id, user_id), &record);
+    Ok(Some(Counted { attempt, because: CountsBecause::Chosen.into(), chosen_at_ms, chosen_by, locked: true }))
+}
+
+/// Returns when a person chose the attempt, or None if nobody did.
+fn chosen_at_ms(counted: &Counted) -> Option<i64> {
+    counted.chosen_at_ms.filter(|_| counted.chosen_by() != ChosenBy::Posting)
+}
 
 /// Decides whether a new attempt counts, before it is stored; returns what counts with it.
 pub(crate) fn take_new(
@@ -18,8 +49,8 @@ pub(crate) fn take_new(
     before: &EffectiveAttempt,
     new: &SubmissionRecord,
 ) -> Counted {
-    let latest = Counted { attempt: new.attempt, because: CountsBecause::Latest.into(), chosen_at_ms: None };
-    let stays = |counted: &&SubmissionRecord| match before.counted.chosen_at_ms {
+    let latest = Counted { attempt: new.attempt, because: CountsBecause::Latest.into(), ..Counted::default() };
+    let stays = |counted: &&SubmissionRecord| match chosen_at_ms(&before.counted) {
         Some(chosen_at_ms) => new.late || new.submitted_at_ms < chosen_at_ms,
         None => effective_attempt::rank(counted) > effective_attempt::rank(new),
     };
@@ -66,7 +97,7 @@ pub(crate) fn settle(
 /// scores.
 pub(crate) fn judge_again(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<()> {
     let now = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
-    if now.counted.because() != CountsBecause::Chosen && !quiz::is_quiz(assignment) {
+    if chosen_at_ms(&now.counted).is_none() && !quiz::is_quiz(assignment) {
         // More time brings newer work forward, and no draft back that the student has replaced.
         let since_ms = now.submission.as_ref().map_or(0, |counted| counted.submitted_at_ms);
         let record = effective_attempt::by_rule(&*tx.store, &assignment.assignment_id, user_id, &now, since_ms)?;
@@ -107,6 +138,6 @@ fn change_what_counts(
 /// The attempt whose score a quiz keeps counts.
 pub(crate) fn keep(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, attempt: u32) -> StoreResult<()> {
     let attempts = submission::used(&*tx.store, &assignment.assignment_id, user_id)?;
-    let record = (attempt != attempts).then_some(CountedRecord { attempt, chosen_at_ms: None, kept: true });
+    let record = (attempt != attempts).then_some(CountedRecord { attempt, kept: true, ..CountedRecord::default() });
     settle(tx, assignment, user_id, record).map(drop)
 }

@@ -48,6 +48,14 @@ pub const PUBLISHED_ANSWERS: u32 = 9;
 pub const CHUNKS_BY_DIGEST: u32 = 9;
 /// From here on a checker has a fixed total, and instructors are notified when checks fail.
 pub const CHECKER_TOTALS: u32 = 10;
+/// From here on an update keeps the settings that its sender doesn't know.
+pub const KEEP_UNKNOWN_FIELDS: u32 = 10;
+/// From here on staff can choose the attempt that counts. After closing or posting, students can't.
+pub const ATTEMPT_LOCK: u32 = 10;
+/// From here on a student's extra time in a quiz is the sum of their own, their section's and their accommodation.
+pub const EXTRA_TIME_ADDS_UP: u32 = 10;
+/// From here on a similarity case is visible only to staff who see both students.
+pub const PRIVATE_CASES: u32 = 10;
 /// The newest level that this domain knows.
 pub const NEWEST: u32 = 10;
 
@@ -67,6 +75,7 @@ pub fn needed(body: &Body) -> u32 {
         Body::UpdateUser(request) if request.sortable_name.is_some() => SORTABLE_NAMES,
         _ if deletes_work(body) => RETENTION,
         Body::CreateThread(request) if !request.answer.is_empty() => PUBLISHED_ANSWERS,
+        Body::ChooseAttempt(request) if !request.user.is_empty() => ATTEMPT_LOCK,
         Body::SetMailSettings(_) | Body::NoteMail(_) => MAIL,
         Body::AddSshKey(_)
         | Body::RemoveSshKey(_)

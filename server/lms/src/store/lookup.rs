@@ -42,6 +42,18 @@ pub fn user(store: &dyn Store, name_or_id: &str) -> Result<Option<UserRecord>, S
     }
 }
 
+/// The start of an anonymous number, which stands in for a username. No username has a `~`.
+pub(crate) const ANONYMOUS_PREFIX: &str = "anon~";
+
+/// Returns the id of the student who has an anonymous number, such as `anon~4821`, in an assignment.
+pub(crate) fn anonymous_user(store: &dyn Store, assignment_id: &str, name: &str) -> Result<Option<String>, StoreError> {
+    let Some(number) = name.strip_prefix(ANONYMOUS_PREFIX).and_then(|digits| digits.parse::<u32>().ok()) else {
+        return Ok(None);
+    };
+    let user_id = store.get(Table::AnonymousPeople, &key2(assignment_id, number))?;
+    Ok(user_id.map(|id| String::from_utf8_lossy(&id).into_owned()))
+}
+
 /// Returns a person as others see them; empty fields when the account is gone.
 pub fn person(store: &dyn Store, user_id: &str) -> Result<PersonRef, StoreError> {
     let record: Option<UserRecord> = store.record(Table::Users, &key1(user_id))?;

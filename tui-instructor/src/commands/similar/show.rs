@@ -8,7 +8,7 @@ use std::path::Path;
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Error, Result, Session, input, json, submission, text};
-use lectern_proto::v1;
+use lectern_proto::{CASE_TITLE_PREFIX, v1};
 use serde_json::{Value, json};
 
 use super::layout::{self, Compared};
@@ -81,14 +81,16 @@ pub async fn case(result: &Path, assignment: &AssignmentRef, number: u32, note: 
     let request = v1::CreateThreadRequest {
         course: assignment.course.clone(),
         assignment: assignment.assignment.clone(),
-        title: format!("Similar passages: {} and {}", people[0], people[1]),
+        title: format!("{CASE_TITLE_PREFIX}{} and {}", people[0], people[1]),
         body,
         visibility: v1::ThreadVisibility::Private.into(),
         ..Default::default()
     };
     let thread = session.call(request).await?.thread.unwrap_or_default();
     let name = format!("{}/{}", assignment.course, thread.number);
-    session.show(json!({ "case": name }), || format!("Case opened. Only the staff can read it: thread show {name}"))
+    session.show(json!({ "case": name }), || {
+        format!("Case opened. Only staff who see both students can read it: thread show {name}")
+    })
 }
 
 /// Shows the similar passages of a pair.

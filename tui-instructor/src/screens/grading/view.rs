@@ -373,7 +373,11 @@ pub(super) fn when(work: &Work, look: &RenderContext) -> Line<'static> {
         let why = match work.counted.because() {
             _ if work.counted.attempt != submission.attempt => "",
             v1::CountsBecause::OnTime => ", the latest on time",
-            v1::CountsBecause::Chosen => ", chosen by the student",
+            v1::CountsBecause::Chosen => match work.counted.chosen_by() {
+                v1::ChosenBy::Unspecified => ", chosen by the student",
+                v1::ChosenBy::Staff => ", chosen by the staff",
+                v1::ChosenBy::Posting => ", kept after posting",
+            },
             v1::CountsBecause::Kept if work.marking.as_ref().is_some_and(|it| it.of_answers && !it.complete) => "",
             v1::CountsBecause::Kept => ", its score is kept",
             v1::CountsBecause::Latest if submission.attempt < work.attempts => ", submitted last",

@@ -8,8 +8,8 @@ use lectern_proto::v1::{CheckReport, TestVisibility};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::checks::attempt_in;
-use crate::records::grade;
 use crate::records::quizzes::quiz;
+use crate::records::{grade, submission};
 use crate::store::keys::key2;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
@@ -36,9 +36,11 @@ impl Reader {
     ) -> Result<Self> {
         let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
         let is_grader = access.is_staff();
+        // An upload that started in time can still be finished or withdrawn. Hidden results must not inform that choice.
+        let is_uploading = submission::is_uploading(view, &assignment.assignment_id, user_id)?;
         Ok(Self {
             is_grader,
-            is_closed: !is_grader && quiz::is_closed_for_all(view, &access.course, assignment)?,
+            is_closed: !is_grader && !is_uploading && quiz::is_closed_for_all(view, &access.course, assignment)?,
             is_graded: grade.is_some_and(|grade| grade.posted),
         })
     }

@@ -17,7 +17,7 @@ pub use settings::get_checker;
 pub(crate) use settings::set_checker;
 
 #[cfg(test)]
-mod fixture;
+pub(crate) mod fixture;
 #[cfg(test)]
 mod privacy_tests;
 #[cfg(test)]

@@ -15,7 +15,7 @@ use crate::requests::checks::{reruns, runners};
 use crate::requests::uploads;
 use crate::rules::checks::leases::MAX_WALL_SECONDS;
 use crate::rules::checks::{bundle, totals, walk};
-use crate::rules::{audit, stored_files};
+use crate::rules::{audit, stored_files, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::levels::CHECKER_TOTALS;
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -36,7 +36,11 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
     check_revision(u64::from(request.base_version), current.into(), || Ok(because::checker_changed(&slug, &current)))?;
     let (checker, change) = match (&request.settings, request.stopped) {
         (Some(_), Some(_)) => return refuse(because::stopping_changes_no_settings()),
-        (Some(settings), None) => set(tx, &access, &assignment, before.as_ref(), settings, request)?,
+        (Some(settings), None) => {
+            let stored = checker::version(&*tx.store, &assignment.assignment_id, current)?.settings;
+            let settings = unknown_fields::keep(tx, settings, stored.as_ref())?;
+            set(tx, &access, &assignment, before.as_ref(), &settings, request)?
+        }
         (None, stopped) => {
             let Some(before) = before.filter(|before| !before.removed) else {
                 return refuse(because::no_checker(&slug));

@@ -228,8 +228,14 @@ fn a_persons_grade_stays_and_the_checkers_own_follows_the_newest_attempt() {
     assert_eq!(checked.score(&bob), Some((9, 2)));
     let waits = crate::store::keys::key2(&checked.assignment_id, &bob);
     assert!(checked.class.world.store.contains(Table::NeedsGrading, &waits).unwrap(), "tom looks at the new attempt");
-    let choose = v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "hw1".into(), attempt: 1 };
-    checked.class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choose)).unwrap();
+    let choose = v1::ChooseAttemptRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        attempt: 1,
+        user: "ada".into(),
+        ..Default::default()
+    };
+    checked.class.world.run::<v1::ChooseAttemptResponse>("tom", Body::ChooseAttempt(choose)).unwrap();
     checked.class.advance(0);
     assert_eq!(checked.score(&ada), Some((7, 1)));
 }
@@ -319,7 +325,7 @@ fn a_rerun_is_counted_first_then_applied_and_undone() {
 }
 
 #[test]
-fn the_best_result_counts_unless_the_student_chooses() {
+fn best_result_counts_unless_chosen() {
     let mut checked = Checked::new(CheckerSettings { best_counts: true, ..graded() });
     let ada = checked.class.ada.clone();
     for (text, counts) in [("5", (5, 1)), ("8", (8, 2)), ("3", (8, 2))] {
@@ -332,10 +338,16 @@ fn the_best_result_counts_unless_the_student_chooses() {
     checked.check_all();
     assert_eq!(checked.score(&ada), Some((9, 4)));
     let choose = |attempt| {
-        Body::ChooseAttempt(v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "hw1".into(), attempt })
+        Body::ChooseAttempt(v1::ChooseAttemptRequest {
+            course: "cs101".into(),
+            assignment: "hw1".into(),
+            attempt,
+            user: "ada".into(),
+            ..Default::default()
+        })
     };
     for (attempt, score) in [(1, (5, 1)), (0, (9, 4))] {
-        checked.class.world.run::<v1::ChooseAttemptResponse>("ada", choose(attempt)).unwrap();
+        checked.class.world.run::<v1::ChooseAttemptResponse>("tom", choose(attempt)).unwrap();
         checked.class.advance(0);
         assert_eq!(checked.score(&ada), Some(score));
     }

@@ -7,7 +7,7 @@ use lectern_proto::v1::{CourseState, EnrollmentState, MailKind, User};
 
 use crate::access::actor::Actor;
 use crate::access::context::View;
-use crate::access::enrollment;
+use crate::access::{cases, enrollment};
 use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::attempt;
 use crate::records::{assignment, dates, grade, mail, submission};
@@ -205,6 +205,9 @@ impl Look<'_> {
         };
         let thread = self.store.record(tables::Threads, &key2(&self.course.course_id, number))?.unwrap_or_default();
         let asker = &*thread.author_user_id;
+        if cases::may_read(self.store, &thread, asker, false)? == Some(false) {
+            return Ok(None);
+        }
         let enrollment = enrollment::find(self.store, &self.course.course_id, asker)?;
         let read = self.store.get(Table::ThreadReads, &key2(asker, thread_id))?.unwrap_or_default();
         let read = <[u8; 4]>::try_from(read).map_or(0, u32::from_be_bytes);

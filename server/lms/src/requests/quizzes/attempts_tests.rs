@@ -198,7 +198,8 @@ fn a_quiz_is_taken_and_not_handed_in() {
     let refused: Done<v1::SubmitResponse> = exam.class.world.run("ada", Body::Submit(submit));
     assert_eq!(refused, Err("WRONG_TYPE".into()));
     exam.take("ada", &[]);
-    let choose = v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "q1".into(), attempt: 1 };
+    let choose =
+        v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "q1".into(), attempt: 1, ..Default::default() };
     let refused: Done<v1::ChooseAttemptResponse> = exam.class.world.run("ada", Body::ChooseAttempt(choose));
     assert_eq!(refused, Err("WRONG_TYPE".into()));
 }

@@ -9,7 +9,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::quizzes::bank;
 use crate::requests::quizzes::content;
-use crate::rules::{audit, usage};
+use crate::rules::{audit, unknown_fields, usage};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Failure, Reason, Refusal, Result, bad_row, refuse};
@@ -61,7 +61,9 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
         let (number, version) = (item.number, item.version);
         return Err(because::question_changed(&number, &version).with("version", version).into());
     }
-    let content = content::check(&request.content.clone().unwrap_or_default())?;
+    let stored = bank::version(&*tx.store, &item.item_id, item.version)?;
+    let content = unknown_fields::keep(tx, &request.content.clone().unwrap_or_default(), Some(&stored))?;
+    let content = content::check(&content)?;
     usage::charge_text(tx, &access.course, None, content.encoded_len())?;
     let entry = audit::Entry {
         course_id: &access.course.course_id,

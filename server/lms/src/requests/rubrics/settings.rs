@@ -11,8 +11,8 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment::{self, points_possible};
 use crate::records::quizzes::quiz;
 use crate::records::rubric;
-use crate::rules::audit;
 use crate::rules::rubrics::rescoring;
+use crate::rules::{audit, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{because, names};
@@ -35,7 +35,8 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
     let before = rubric::record(&*tx.store, &assignment)?;
     let revision = before.revision;
     check_revision(request.base_revision, revision, || Ok(because::rubric_changed(&slug, &revision)))?;
-    let criteria = checked(&request.criteria)?;
+    let stored = v1::SetRubricRequest { criteria: before.criteria.clone(), ..v1::SetRubricRequest::default() };
+    let criteria = checked(&unknown_fields::keep(tx, request, Some(&stored))?.criteria)?;
     let entry = audit::Entry {
         course_id: &access.course.course_id,
         action: "rubric.set",

@@ -216,7 +216,8 @@ fn a_user_who_joins_later_has_what_comes_then_and_a_user_who_leaves_keeps_what_t
     assert_eq!(seen("ada"), ("second".into(), 2));
     assert_eq!(seen("carl"), ("second".into(), 2), "attempts are numbered together");
     assert_eq!(seen("bob"), ("first".into(), 1));
-    let choose = v1::ChooseAttemptRequest { course: course(), assignment: "hw1".into(), attempt: 1 };
+    let choose =
+        v1::ChooseAttemptRequest { course: course(), assignment: "hw1".into(), attempt: 1, ..Default::default() };
     let refused = class.world.run::<v1::ChooseAttemptResponse>("carl", Body::ChooseAttempt(choose.clone()));
     assert_eq!(refused.unwrap_err(), "NOT_FOUND");
     class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choose)).unwrap();
@@ -230,12 +231,13 @@ fn a_user_who_has_left_a_team_is_graded_and_chooses_for_themselves_once_it_has_n
     submit(&mut class, "ada", "first").unwrap();
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
     submit(&mut class, "carl", "second").unwrap();
+    let choose =
+        v1::ChooseAttemptRequest { course: course(), assignment: "hw1".into(), attempt: 1, ..Default::default() };
+    class.world.run::<v1::ChooseAttemptResponse>("bob", Body::ChooseAttempt(choose)).unwrap();
+    assert_eq!(read(&class, "ada", "").unwrap().counted.unwrap().attempt, 2);
     assert_eq!(grade(&mut class, "ada", 9, |_| {}), ["carl"]);
     assert_eq!(grade(&mut class, "bob", 5, |_| {}), [""; 0], "for ada other work counts");
     assert_eq!(["ada", "bob", "carl"].map(|who| score(&class, who)), [Some(9), Some(5), Some(9)]);
-    let choose = v1::ChooseAttemptRequest { course: course(), assignment: "hw1".into(), attempt: 1 };
-    class.world.run::<v1::ChooseAttemptResponse>("bob", Body::ChooseAttempt(choose)).unwrap();
-    assert_eq!(read(&class, "ada", "").unwrap().counted.unwrap().attempt, 2);
 }
 
 #[test]
@@ -244,8 +246,14 @@ fn what_one_chooses_counts_for_everyone_who_has_it() {
     for text in ["first", "second"] {
         submit(&mut class, "ada", text).unwrap();
     }
-    let choose =
-        |attempt| Body::ChooseAttempt(v1::ChooseAttemptRequest { course: course(), assignment: "hw1".into(), attempt });
+    let choose = |attempt| {
+        Body::ChooseAttempt(v1::ChooseAttemptRequest {
+            course: course(),
+            assignment: "hw1".into(),
+            attempt,
+            ..Default::default()
+        })
+    };
     let counted = |class: &Class, who: &str| read(class, who, "").unwrap().counted.unwrap().attempt;
     class.world.run::<v1::ChooseAttemptResponse>("bob", choose(1)).unwrap();
     assert_eq!((counted(&class, "ada"), counted(&class, "bob")), (1, 1));

@@ -113,6 +113,36 @@ fn extra_time_for_the_whole_course_is_a_share_of_each_time_limit_also_of_a_later
     assert!(exam.attempt("ada", "", 1).unwrap().timed_out);
 }
 
+#[test]
+fn extra_minutes_add_to_accommodation() {
+    const MINUTE_MS: i64 = 60_000;
+    let minutes = |count: u32| OverrideSettings { extra_seconds: count * 60, ..Default::default() };
+    let mut exam = Exam::new();
+    exam.class.world.at_level(9);
+    always_more(&mut exam, 50).unwrap();
+    let started_ms = exam.start("ada").unwrap().now_ms;
+    let limit = |exam: &Exam| (exam.attempt("ada", "", 1).unwrap().ends_at_ms.unwrap() - started_ms) / MINUTE_MS;
+    exam.overriding("ada", minutes(10));
+    assert_eq!(limit(&exam), 45, "release 0.2.0 takes the larger");
+
+    exam.class.world.raise_to(crate::store::levels::EXTRA_TIME_ADDS_UP);
+    assert_eq!(limit(&exam), 55);
+    let slug = exam.quiz("ada").slug;
+    exam.class.add_section("Room 2", &slug, minutes(5));
+    exam.class.move_to("ada", "Room 2");
+    assert_eq!(limit(&exam), 60);
+    assert_eq!(exam.quiz("ada").time_limit_seconds, 3600);
+    let request = v1::ListOverridesRequest { course: "cs101".into(), assignment: slug, ..Default::default() };
+    let listed = exam.class.world.ask("ines", |view| crate::requests::overrides::list_overrides(view, &request));
+    let own = listed.unwrap().overrides.into_iter().find(|it| it.student.is_some());
+    assert_eq!(own.unwrap().time_limit_seconds, 3600);
+
+    exam.pass(60 * MINUTE_MS);
+    assert!(!exam.attempt("ada", "", 1).unwrap().timed_out);
+    exam.pass(1);
+    assert!(exam.attempt("ada", "", 1).unwrap().timed_out);
+}
+
 /// The quiz has this time limit from now on; when ada's attempt ends by it.
 fn limit_to(exam: &mut Exam, limit_ms: i64) -> Option<i64> {
     let quiz = exam.quiz("tom").settings.unwrap();

@@ -4,6 +4,12 @@ refusals! {
     no_assignment_for_you(name, course) NotFound: "{course} has no assignment `{name}` that you can see",
         "check the name in the list of assignments";
     no_assignment_settings() InvalidArgument: "the settings are missing";
+    unknown_settings(list) WrongState: "this change could erase settings of `{list}` that your program doesn't know",
+        "update the program, or edit entries without adding or removing others";
+    choice_after_closing(slug) WrongState: "`{slug}` has closed, so only the staff can change which attempt counts",
+        "ask your instructor";
+    choice_after_posting(slug) WrongState:
+        "the grade for `{slug}` is posted, so only the staff can change which attempt counts", "ask your instructor";
     quiz_has_no_teams() InvalidArgument: "each student takes a quiz alone", "leave the team set out";
     max_file_bytes(limit) InvalidArgument: "max_file_bytes can be at most {limit}";
     unknown_tutor_ceiling() InvalidArgument: "this release doesn't know this value of tutor_ceiling";

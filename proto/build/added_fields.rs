@@ -1,0 +1,83 @@
+//! Compares the contract with those in `releases/`, and generates the table that `src/contract.rs` includes.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::error::Error;
+use std::fmt::Write as _;
+use std::{env, fs};
+
+use protox::prost_reflect::{DescriptorPool, Kind, MessageDescriptor};
+
+type Version = [u32; 3];
+
+/// Generates `LAST_RELEASE` and `added_fields`.
+pub fn generate(pool: &DescriptorPool) -> Result<String, Box<dyn Error>> {
+    let (released, last @ [major, minor, patch]) = read_releases()?;
+    // An unreleased field is newer than every release, even before the version number is raised.
+    let unreleased = parse_version(&env::var("CARGO_PKG_VERSION")?)?.max([major, minor, patch + 1]);
+    let since = |name: &str| released.get(name).copied().unwrap_or(unreleased);
+
+    let mut arms = String::new();
+    for service in pool.services() {
+        for method in service.methods() {
+            let method_since = since(&format!("{}.{}", service.name(), method.name()));
+            let mut names = BTreeSet::new();
+            collect_names(&method.input(), &mut names);
+            let mut added = String::new();
+            for name in names.iter().filter(|name| since(name) > method_since) {
+                write!(added, "AddedField {{ name: {name:?}, since: {:?} }}, ", since(name))?;
+            }
+            if !added.is_empty() {
+                writeln!(arms, "\"/{}/{}\" => &[{added}],", service.full_name(), method.name())?;
+            }
+        }
+    }
+    Ok(format!(
+        "pub const LAST_RELEASE: Version = {last:?};\n\
+         pub fn added_fields(path: &str) -> &'static [AddedField] {{ match path {{ {arms} _ => &[] }} }}\n"
+    ))
+}
+
+/// Returns the first release of each method, field and enum value, and the last release.
+fn read_releases() -> Result<(BTreeMap<String, Version>, Version), Box<dyn Error>> {
+    println!("cargo::rerun-if-changed=releases");
+    let mut contracts = BTreeMap::new();
+    for entry in fs::read_dir("releases")? {
+        let path = entry?.path();
+        if path.extension().is_some_and(|extension| extension == "tsv") {
+            let version = parse_version(&path.file_stem().unwrap_or_default().to_string_lossy())?;
+            contracts.insert(version, fs::read_to_string(&path)?);
+        }
+    }
+    let mut since = BTreeMap::new();
+    for (version, contract) in &contracts {
+        for row in contract.lines() {
+            let [owner, second, third, _] = row.split('\t').collect::<Vec<_>>()[..] else {
+                return Err(format!("expected four columns: {row}").into());
+            };
+            // Fields and enum values have a number before their name. A oneof's fields are under `Message.oneof`.
+            let name = if second.parse::<u32>().is_ok() { third } else { second };
+            let owner = owner.split('.').next().unwrap_or(owner);
+            since.entry(format!("{owner}.{name}")).or_insert(*version);
+        }
+    }
+    Ok((since, *contracts.keys().next_back().ok_or("releases/ is empty")?))
+}
+
+/// Collects the fields and enum values that a message can contain, at any depth.
+fn collect_names(message: &MessageDescriptor, names: &mut BTreeSet<String>) {
+    for field in message.fields() {
+        if !names.insert(format!("{}.{}", message.name(), field.name())) {
+            continue;
+        }
+        match field.kind() {
+            Kind::Message(inner) => collect_names(&inner, names),
+            Kind::Enum(inner) => names.extend(inner.values().map(|value| format!("{}.{}", inner.name(), value.name()))),
+            _ => {}
+        }
+    }
+}
+
+fn parse_version(text: &str) -> Result<Version, Box<dyn Error>> {
+    let numbers = text.split(['.', '-', '+']).take(3).map(str::parse).collect::<Result<Vec<u32>, _>>()?;
+    numbers.try_into().map_err(|_| format!("{text} is not a version").into())
+}

@@ -1,0 +1,127 @@
+//! The part of the contract that a client knows.
+//!
+//! On the wire, a field that a client has cleared looks like one that it has never heard of. So a client names what it
+//! knows in the [`HEADER`]: a release, and any newer fields. Updates keep the stored values of all other fields.
+//!
+//! The build finds newer fields by comparing the contract with those in `releases/`. They need no annotation.
+
+/// The request header, such as `lectern-contract: 0.1.0 AssignmentGroupSettings.bonus`.
+pub const HEADER: &str = "lectern-contract";
+
+/// The release assumed without the header: the last one that had no such header.
+const DEFAULT_RELEASE: Version = [0, 2, 0];
+
+/// Major, minor and patch number.
+pub type Version = [u32; 3];
+
+/// A field or enum value of a request that is newer than its method.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct AddedField {
+    /// `Message.field` or `Enum.VALUE`.
+    pub name: &'static str,
+    /// The first version that has it.
+    pub since: Version,
+}
+
+#[allow(clippy::all, clippy::pedantic)]
+mod generated {
+    use super::{AddedField, Version};
+
+    include!(concat!(env!("OUT_DIR"), "/added_fields.rs"));
+}
+
+/// Returns the fields that were added to a method's request, at any depth. `path` is the gRPC path.
+pub fn added_fields(path: &str) -> &'static [AddedField] {
+    generated::added_fields(path)
+}
+
+/// Returns the header that a client of this build sends, or None if the default covers the method.
+pub fn header(path: &str) -> Option<String> {
+    let added = added_fields(path);
+    if added.iter().all(|field| field.since <= DEFAULT_RELEASE) {
+        return None;
+    }
+    let [major, minor, patch] = generated::LAST_RELEASE;
+    let release = format!("{major}.{minor}.{patch}");
+    let unreleased = added.iter().filter(|field| field.since > generated::LAST_RELEASE).map(|field| field.name);
+    Some([release.as_str()].into_iter().chain(unreleased).collect::<Vec<_>>().join(" "))
+}
+
+/// Returns the header for a program of release 0.1.0, which sends none. Only its user agent tells it from 0.2.0.
+pub fn header_for_user_agent(user_agent: &str) -> Option<&'static str> {
+    let (program, version) = user_agent.split_once('/')?;
+    let is_ours = matches!(program, "lectern-cli" | "lectern-client" | "lectern-tutor");
+    (is_ours && version.starts_with("0.1.")).then_some("0.1.0")
+}
+
+/// Returns the fields of a method's request that the header's sender doesn't know, or None if the header is malformed.
+///
+/// The header may name releases and fields that this build doesn't have.
+pub fn unknown_fields(path: &str, header: Option<&str>) -> Option<Vec<String>> {
+    let mut words = header.unwrap_or_default().split([' ', ',']).filter(|word| !word.is_empty());
+    let release = match header {
+        Some(_) => parse_version(words.next()?)?,
+        None => DEFAULT_RELEASE,
+    };
+    let named: Vec<&str> = words.collect();
+    let unknown = added_fields(path).iter().filter(|field| field.since > release && !named.contains(&field.name));
+    Some(unknown.map(|field| field.name.to_owned()).collect())
+}
+
+fn parse_version(text: &str) -> Option<Version> {
+    text.split('.').map(|number| number.parse().ok()).collect::<Option<Vec<u32>>>()?.try_into().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const UPDATE_GROUP: &str = "/lectern.v1.GradingService/UpdateAssignmentGroup";
+    const CHOOSE_ATTEMPT: &str = "/lectern.v1.SubmissionService/ChooseAttempt";
+    /// Added in 0.2.0.
+    const BONUS: &str = "AssignmentGroupSettings.bonus";
+    /// Added in 0.3.0.
+    const USER: &str = "ChooseAttemptRequest.user";
+
+    fn knows(path: &str, header: Option<&str>, field: &str) -> bool {
+        !unknown_fields(path, header).unwrap().iter().any(|name| name == field)
+    }
+
+    #[test]
+    fn release_knows_its_fields() {
+        assert!(!knows(UPDATE_GROUP, Some("0.1.0"), BONUS));
+        assert!(knows(UPDATE_GROUP, Some("0.1.0"), "AssignmentGroupSettings.weight"));
+        assert!(knows(UPDATE_GROUP, Some("0.2.0"), BONUS));
+        assert!(!knows(CHOOSE_ATTEMPT, Some("0.2.0"), USER));
+        assert!(knows(CHOOSE_ATTEMPT, Some("0.3.0"), USER));
+        assert!(knows(CHOOSE_ATTEMPT, Some("12.0.0 Future.field"), USER));
+        assert!(!knows("/lectern.v1.QuizService/UpdateItem", Some("0.1.0"), "ItemKind.ITEM_KIND_ESSAY"));
+    }
+
+    #[test]
+    fn header_names_newer_fields() {
+        assert!(knows(UPDATE_GROUP, Some(&format!("0.1.0 {BONUS}")), BONUS));
+        assert_eq!(unknown_fields(CHOOSE_ATTEMPT, header(CHOOSE_ATTEMPT).as_deref()), Some(Vec::new()));
+    }
+
+    #[test]
+    fn default_is_0_2_0() {
+        assert!(knows(UPDATE_GROUP, None, BONUS));
+        assert!(!knows(CHOOSE_ATTEMPT, None, USER));
+    }
+
+    #[test]
+    fn first_release_by_user_agent() {
+        assert_eq!(header_for_user_agent("lectern-cli/0.1.0 tonic/0.14.2"), Some("0.1.0"));
+        for other in ["lectern-cli/0.2.0 tonic/0.1.0", "lectern-cli/0.10.0", "grpc-python/0.1.0", ""] {
+            assert_eq!(header_for_user_agent(other), None, "{other}");
+        }
+    }
+
+    #[test]
+    fn malformed_header() {
+        for header in ["", "latest", "0.2", "0.2.0.1", BONUS] {
+            assert_eq!(unknown_fields(UPDATE_GROUP, Some(header)), None, "{header}");
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! Access to similarity cases.
+//!
+//! A case is a private thread that a staff member opened about two students. Only staff who see both students can read
+//! it. This includes its author, and follows the current enrolments.
+//!
+//! The students are read from the title, because release 0.2.0 stores nothing else and its programs still open cases.
+//! If a name can't be resolved, only staff without a section limit see that student.
+
+use lectern_proto::CASE_TITLE_PREFIX;
+use lectern_proto::internal::v1::ThreadRecord;
+use lectern_proto::v1::{CourseState, EnrollmentType, ThreadVisibility};
+
+use crate::access::{enrollment, sections};
+use crate::store::keys::key2;
+use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
+
+/// A student as a case's title names them.
+struct Subject<'a> {
+    /// A username, an anonymous number, or a placeholder such as `student-3`.
+    name: &'a str,
+    /// The slugs of the course and the assignment, if the work is from another assignment than the thread's.
+    elsewhere: Option<(&'a str, &'a str)>,
+}
+
+impl<'a> Subject<'a> {
+    /// Parses `ada` or `ada (cs101/hw1)`.
+    fn parse(text: &'a str) -> Option<Self> {
+        let Some((name, rest)) = text.split_once(' ') else { return Some(Self { name: text, elsewhere: None }) };
+        Some(Self { name, elsewhere: Some(rest.strip_prefix('(')?.strip_suffix(')')?.split_once('/')?) })
+    }
+}
+
+/// Returns true if a thread has the form of a case. It is one only if a staff member opened it.
+pub(crate) fn looks_like_case(thread: &ThreadRecord) -> bool {
+    subjects(thread).is_some()
+}
+
+/// Returns whether a user may read a case, or None if the thread isn't a case.
+pub(crate) fn may_read(
+    store: &dyn Store,
+    thread: &ThreadRecord,
+    user_id: &str,
+    admin: bool,
+) -> StoreResult<Option<bool>> {
+    let Some([first, second]) = subjects(thread) else { return Ok(None) };
+    let opening = store.record(tables::ThreadMessages, &key2(&thread.thread_id, 1_u32))?;
+    if store.feature_level()? < levels::PRIVATE_CASES || !opening.is_some_and(|message| message.from_staff) {
+        return Ok(None);
+    }
+    Ok(Some(admin || (sees(store, thread, user_id, &first)? && sees(store, thread, user_id, &second)?)))
+}
+
+fn subjects(thread: &ThreadRecord) -> Option<[Subject<'_>; 2]> {
+    if thread.visibility() != ThreadVisibility::Private {
+        return None;
+    }
+    let (first, second) = thread.title.strip_prefix(CASE_TITLE_PREFIX)?.split_once(" and ")?;
+    Some([Subject::parse(first)?, Subject::parse(second)?])
+}
+
+/// Returns true if a user is staff who see the subject, in the course that the subject's work is from.
+fn sees(store: &dyn Store, thread: &ThreadRecord, user_id: &str, subject: &Subject<'_>) -> StoreResult<bool> {
+    let (course, assignment) = subject.elsewhere.unwrap_or((thread.course_id.as_str(), thread.assignment_id.as_str()));
+    let course = lookup::course(store, course)?
+        .filter(|course| course.state() != CourseState::Deleted && course.created_at_ms <= thread.created_at_ms);
+    // Once an earlier course is deleted, the case's own course decides.
+    let course_id = course.as_ref().map_or(&thread.course_id, |course| &course.course_id);
+    let reader = enrollment::find(store, course_id, user_id)?.filter(|reader| {
+        enrollment::lets_in(reader) && matches!(reader.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor)
+    });
+    let Some(reader) = reader else { return Ok(false) };
+    if !sections::is_limited(&reader) {
+        return Ok(true);
+    }
+    match resolve(store, course_id, assignment, subject.name, thread.created_at_ms)? {
+        Some(student_id) => sections::sees(store, &reader, &student_id),
+        None => Ok(false),
+    }
+}
+
+/// Returns the id of the student who had a username or anonymous number when the case was opened.
+fn resolve(
+    store: &dyn Store,
+    course_id: &str,
+    assignment: &str,
+    name: &str,
+    opened_at_ms: i64,
+) -> StoreResult<Option<String>> {
+    if let Some(assignment) = lookup::assignment(store, course_id, assignment)?
+        && let Some(user_id) = lookup::anonymous_user(store, &assignment.assignment_id, name)?
+    {
+        return Ok(Some(user_id));
+    }
+    // A username is free again after its account is erased.
+    let user = lookup::user(store, name)?.and_then(|record| record.user);
+    Ok(user.filter(|user| user.created_at_ms <= opened_at_ms).map(|user| user.user_id))
+}
+
+#[cfg(test)]
+#[path = "cases_tests.rs"]
+mod tests;

@@ -1,0 +1,140 @@
+//! Limits on a student's control over which attempt counts.
+//!
+//! After closing or posting, a student may know hidden test results and feedback. From then on only staff can choose.
+//!
+//! Submitting again is another way to choose. While an assignment is open, new work normally counts. But once the staff
+//! have posted a grade by hand, a new attempt is *held* (stored without counting) if the checker would change that grade,
+//! or if it repeats an earlier attempt. An extension after posting, or an extra attempt, lifts this.
+
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, SubmissionRecord};
+use lectern_proto::v1::Counted;
+
+use crate::records::quizzes::quiz;
+use crate::records::{effective_attempt, extension, grade, team, team_dates};
+use crate::store::keys::{key1, key2};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
+
+/// The reason why a student can't choose an attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Lock {
+    /// The assignment has closed for the student.
+    Closed,
+    /// The grade of the student or a teammate is posted.
+    Posted,
+}
+
+/// Returns why a student can't choose an attempt, or None if they can.
+pub(crate) fn of(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    now_ms: i64,
+) -> StoreResult<Option<Lock>> {
+    if store.feature_level()? < levels::ATTEMPT_LOCK || quiz::is_quiz(assignment) {
+        return Ok(None);
+    }
+    if !posted_grades(store, assignment, user_id)?.is_empty() {
+        return Ok(Some(Lock::Posted));
+    }
+    let lock_at_ms = assignment.settings.as_ref().and_then(|settings| settings.lock_at_ms);
+    if assignment.overrides == 0 && lock_at_ms.is_none_or(|lock_at_ms| now_ms <= lock_at_ms) {
+        return Ok(None);
+    }
+    // A teammate's extension covers only the team's work, so joining a team doesn't reopen earlier work.
+    let counted = effective_attempt::of(store, &assignment.assignment_id, user_id)?.submission.unwrap_or_default();
+    let dates = team_dates::Dates::of(store, course, assignment, user_id)?;
+    Ok(dates.of_work(&counted.team_id).is_past_lock(now_ms).then_some(Lock::Closed))
+}
+
+/// Sets [`Counted::locked`] for a response.
+pub(crate) fn mark(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    now_ms: i64,
+    counted: Counted,
+) -> StoreResult<Counted> {
+    Ok(Counted { locked: of(store, course, assignment, user_id, now_ms)?.is_some(), ..counted })
+}
+
+/// Returns true if every new attempt of the student is held, whatever its content.
+pub(crate) fn holds_all(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
+    let follows_checker = |grade: &GradeRecord| grade::is_by_checker(grade) || grade.by_rubric;
+    Ok(assignment.checker && final_grades(store, assignment, user_id)?.iter().any(follows_checker))
+}
+
+/// Returns true if a `new` attempt must not replace the `counted` one.
+pub(crate) fn holds(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    counted: &SubmissionRecord,
+    new: &SubmissionRecord,
+) -> StoreResult<bool> {
+    if final_grades(store, assignment, user_id)?.is_empty() {
+        return Ok(false);
+    }
+    if holds_all(store, assignment, user_id)? {
+        return Ok(true);
+    }
+    let digests = file_digests(store, new)?;
+    let is_same = |other: &SubmissionRecord| -> StoreResult<bool> {
+        Ok(other.text_digest == new.text_digest
+            && other.file_ids.len() == digests.len()
+            && file_digests(store, other)? == digests)
+    };
+    if is_same(counted)? {
+        return Ok(false);
+    }
+    let prefix = key2(&assignment.assignment_id, user_id);
+    for (_, earlier) in store.records(tables::Submissions, &prefix, None, Order::Descending, limits::ATTEMPTS_JUDGED)? {
+        if is_same(&earlier)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Returns the posted grades of a student and their team. A score for missing work belongs to no attempt, and is skipped.
+fn posted_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<GradeRecord>> {
+    let mut grades = Vec::new();
+    for member in team::together(store, &assignment.assignment_id, user_id)? {
+        let grade = store.record(tables::Grades, &key2(&assignment.assignment_id, &member))?;
+        grades.extend(grade.filter(|grade| grade.posted && grade.attempt > 0));
+    }
+    Ok(grades)
+}
+
+/// Returns the team's grades that the staff posted by hand, unless the staff have invited more work.
+fn final_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<GradeRecord>> {
+    let post_manually = assignment.settings.as_ref().is_some_and(|settings| settings.post_manually);
+    if !post_manually || quiz::is_quiz(assignment) || store.feature_level()? < levels::ATTEMPT_LOCK {
+        return Ok(Vec::new());
+    }
+    let mut grades = posted_grades(store, assignment, user_id)?;
+    if grades.is_empty() || extension::in_effect(store, assignment, user_id)?.extra_attempts > 0 {
+        return Ok(Vec::new());
+    }
+    let mut moved_at_ms = assignment.dates_moved_at_ms;
+    for member in team::together(store, &assignment.assignment_id, user_id)? {
+        moved_at_ms = moved_at_ms.max(extension::moved_at_ms(store, assignment, &member)?);
+    }
+    grades.retain(|grade| moved_at_ms <= grade.posted_at_ms);
+    Ok(grades)
+}
+
+/// Returns the sorted digests of an attempt's files. Names are ignored, so a renamed file is the same work.
+fn file_digests(store: &dyn Store, submission: &SubmissionRecord) -> StoreResult<Vec<Vec<u8>>> {
+    let mut digests = Vec::with_capacity(submission.file_ids.len());
+    for file_id in &submission.file_ids {
+        digests.push(store.record(tables::Files, &key1(file_id))?.unwrap_or_default().digest);
+    }
+    digests.sort();
+    Ok(digests)
+}
+
+#[cfg(test)]
+#[path = "attempt_lock_tests.rs"]
+mod tests;

@@ -1,0 +1,185 @@
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, CheckerSettings, ChosenBy, OverriddenDate, OverrideSettings, TestVisibility};
+
+use crate::fixture::{Class, HOUR_MS};
+use crate::requests::checks::fixture::{Checked, graded, report_of, test};
+use crate::requests::{assignments, attempts};
+
+use super::*;
+
+/// Chooses an attempt of `hw1` as `who`. Staff name a `user`.
+fn choose(class: &mut Class, who: &str, user: &str, attempt: u32) -> Result<Counted, String> {
+    let (course, assignment) = ("cs101".into(), "hw1".into());
+    let request = v1::ChooseAttemptRequest { course, assignment, attempt, user: user.into(), reason: String::new() };
+    let response: v1::ChooseAttemptResponse = class.world.run(who, Body::ChooseAttempt(request))?;
+    class.advance(0);
+    Ok(response.counted.unwrap())
+}
+
+fn counted(class: &Class, who: &str) -> Counted {
+    let request = v1::ListAttemptsRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    class.world.ask(who, |view| attempts::list_attempts(view, &request)).unwrap().counted.unwrap()
+}
+
+fn post(class: &mut Class, users: &[&str], hide: bool) {
+    let users = users.iter().map(|&user| user.to_owned()).collect();
+    let request = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), users, hide };
+    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+    class.advance(1);
+}
+
+fn grade(class: &mut Class, user: &str, attempt: u32) {
+    let (course, assignment, user) = ("cs101".into(), "hw1".into(), user.into());
+    let request = v1::SetGradeRequest { course, assignment, user, attempt, score: 4 * POINT, ..Default::default() };
+    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+}
+
+fn close_in(class: &mut Class, ms: i64) {
+    let at_ms = Some(class.world.now_ms + ms);
+    class.change_settings("hw1", |settings| (settings.due_at_ms, settings.lock_at_ms) = (at_ms, at_ms));
+}
+
+fn extend(class: &mut Class, user: &str) {
+    let date = Some(OverriddenDate { at_ms: Some(class.world.now_ms + 9 * HOUR_MS) });
+    class.set_override("hw1", user, OverrideSettings { due: date, lock: date, ..Default::default() });
+}
+
+/// Ada has two attempts, worth 10 and 4 points. Grades are posted by hand.
+fn two_attempts(settings: CheckerSettings) -> Checked {
+    let mut checked = Checked::new(settings);
+    checked.class.change_settings("hw1", |settings| settings.post_manually = true);
+    for text in ["10", "4"] {
+        checked.submit("ada", text);
+        checked.check_all();
+    }
+    checked
+}
+
+fn resubmit(checked: &mut Checked, text: &str) -> Option<(i64, u32)> {
+    checked.submit("ada", text);
+    checked.check_all();
+    checked.class.advance(0);
+    checked.score(&checked.class.ada)
+}
+
+#[test]
+fn no_choice_after_closing() {
+    let Checked { mut class, .. } = two_attempts(graded());
+    close_in(&mut class, HOUR_MS);
+    class.advance(HOUR_MS);
+    assert!(!choose(&mut class, "ada", "", 1).unwrap().locked);
+    class.advance(1);
+    for attempt in [0, 2] {
+        assert_eq!(choose(&mut class, "ada", "", attempt).unwrap_err(), "WRONG_STATE");
+    }
+    assert!(counted(&class, "ada").locked);
+    extend(&mut class, "ada");
+    assert_eq!(choose(&mut class, "ada", "", 2).unwrap().attempt, 2);
+}
+
+#[test]
+fn no_choice_after_posting() {
+    let mut checked = two_attempts(graded());
+    extend(&mut checked.class, "ada");
+    post(&mut checked.class, &[], false);
+    assert_eq!(choose(&mut checked.class, "ada", "", 1).unwrap_err(), "WRONG_STATE");
+    assert_eq!(choose(&mut checked.class, "ada", "ada", 1).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(checked.score(&checked.class.ada), Some((4, 2)));
+    post(&mut checked.class, &[], true);
+    choose(&mut checked.class, "ada", "", 1).unwrap();
+}
+
+#[test]
+fn staff_choose_after_posting() {
+    let mut checked = two_attempts(graded());
+    post(&mut checked.class, &[], false);
+    assert_eq!(choose(&mut checked.class, "tom", "ada", 3).unwrap_err(), "NOT_FOUND");
+    let counted = choose(&mut checked.class, "tom", "ada", 1).unwrap();
+    assert_eq!((counted.attempt, counted.chosen_by()), (1, ChosenBy::Staff));
+    assert_eq!(resubmit(&mut checked, "7"), Some((10, 1)));
+
+    checked.class.move_to("bob", "B");
+    checked.class.limit_to("tom", &["B"]);
+    assert_eq!(choose(&mut checked.class, "tom", "ada", 2).unwrap_err(), "NOT_FOUND");
+}
+
+#[test]
+fn unchanged_below_level() {
+    let mut checked = two_attempts(graded());
+    checked.class.world.at_level(9);
+    post(&mut checked.class, &[], false);
+    assert_eq!(choose(&mut checked.class, "tom", "ada", 1).unwrap_err(), "WRONG_ROLE");
+    assert!(!choose(&mut checked.class, "ada", "", 1).unwrap().locked);
+    assert_eq!(resubmit(&mut checked, "7"), Some((7, 3)));
+}
+
+#[test]
+fn resubmission_keeps_checker_grade() {
+    let mut checked = two_attempts(graded());
+    post(&mut checked.class, &[], false);
+    let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
+    let shown = checked.class.world.ask("ada", |view| assignments::get_assignment(view, &request)).unwrap();
+    assert!(shown.assignment.unwrap().mine.unwrap().resubmission_needs_staff);
+    assert_eq!(resubmit(&mut checked, "10"), Some((4, 2)));
+    assert_eq!(resubmit(&mut checked, "9"), Some((4, 2)));
+    assert_eq!(counted(&checked.class, "ada").chosen_by(), ChosenBy::Posting);
+
+    extend(&mut checked.class, "ada");
+    assert_eq!(resubmit(&mut checked, "8"), Some((8, 5)));
+}
+
+#[test]
+fn better_result_keeps_posted_grade() {
+    let mut checked = two_attempts(CheckerSettings { best_counts: true, ..graded() });
+    post(&mut checked.class, &[], false);
+    assert_eq!(resubmit(&mut checked, "010"), Some((10, 1)));
+}
+
+/// New work goes to a grader, who decides. An earlier attempt under another name is a choice.
+#[test]
+fn identical_files_are_held() {
+    let Checked { mut class, .. } = Checked::without_checker();
+    class.change_settings("hw1", |settings| settings.post_manually = true);
+    let submit = |class: &mut Class, name: &str, content: &[u8]| {
+        class.hand_in("ada", "hw1", &[(name, content)]).unwrap().counted.unwrap().attempt
+    };
+    submit(&mut class, "a.py", b"first");
+    submit(&mut class, "a.py", b"second");
+    grade(&mut class, "ada", 2);
+    post(&mut class, &[], false);
+    assert_eq!(submit(&mut class, "b.py", b"first"), 2);
+    assert_eq!(submit(&mut class, "a.py", b"third"), 4);
+}
+
+#[test]
+fn posted_teammate_locks_team() {
+    let mut class = Class::new();
+    class.team_up();
+    class.hand_in_together("hw1");
+    class.change_settings("hw1", |settings| settings.post_manually = true);
+    class.submit("bob", "hw1", "other words", "").unwrap();
+    grade(&mut class, "ada", 2);
+    post(&mut class, &["ada"], false);
+    assert_eq!(choose(&mut class, "bob", "", 1).unwrap_err(), "WRONG_STATE");
+    class.submit("bob", "hw1", "our words", "").unwrap();
+    assert_eq!(["ada", "bob"].map(|who| counted(&class, who).attempt), [2, 2]);
+    choose(&mut class, "ines", "bob", 1).unwrap();
+    assert_eq!(["ada", "bob"].map(|who| counted(&class, who).attempt), [1, 1]);
+}
+
+/// Otherwise a student could read the results, and then finish or withdraw the upload.
+#[test]
+fn open_upload_delays_hidden_results() {
+    let mut checked = Checked::new(graded());
+    checked.submit("ada", "4");
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.report("robin", &lease, report_of(vec![test("hidden", 4, TestVisibility::AfterDueDate)]));
+    close_in(&mut checked.class, 1_000);
+    let pledge_id = checked.class.pledge_and_send("ada", "hw1");
+    checked.class.advance(HOUR_MS / 2);
+    assert_eq!(checked.check("ada", "").unwrap().hidden_tests, 1);
+    let withdraw = Body::WithdrawPledge(v1::WithdrawPledgeRequest { pledge_id });
+    checked.class.world.run::<v1::WithdrawPledgeResponse>("ada", withdraw).unwrap();
+    assert_eq!(checked.check("ada", "").unwrap().hidden_tests, 0);
+}
