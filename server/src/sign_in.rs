@@ -64,10 +64,19 @@ async fn check_directory(settings: LdapSettings, typed: &str) -> Result<(), Prob
     let password = password()?;
     // The time for typing is not the directory's.
     let claims = directory.find(&username).await?.verify(&password).await?;
-    say(&format!(
-        "The password is right. The directory says:\n{}",
-        report(&claims, directory.settings().unknown_people)
-    ))
+    let settings = directory.settings();
+    say(&format!("The password is right. The directory says:\n{}", report(&claims, settings.unknown_people)))?;
+    say(&sis_id_note(&settings.attributes.sis_id))
+}
+
+/// Explains the setting `attributes.sis_id`. A wrong attribute matches people to each other's accounts.
+fn sis_id_note(attribute: &str) -> String {
+    if attribute.is_empty() {
+        return "attributes.sis_id is not set, and has no default. Release 0.2.0 used employeeNumber.\n\
+                Set it only to an attribute that holds the same ids as your rosters."
+            .into();
+    }
+    format!("attributes.sis_id is {attribute}. It must hold the same ids as your rosters, for staff too.")
 }
 
 async fn check_provider(settings: OidcSettings) -> Result<(), Problem> {

@@ -8,7 +8,7 @@ use lectern_tests::{Class, Cluster, Person, Ran, Slapd, wait};
 fn settings(slapd: &Slapd) -> String {
     format!(
         "[sign_in.ldap]\nurl = '{}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'\ntimeout_seconds = 2\n\
-         course_creators = ['cn=staff,{BASE}']\n",
+         course_creators = ['cn=staff,{BASE}']\nattributes.sis_id = 'employeeNumber'\n",
         slapd.url()
     )
 }
@@ -90,6 +90,76 @@ fn nobody_locks_a_classmates_account_at_the_university() {
     assert!(told.contains("The password is right") && told.contains("4711"), "{told}");
     let refused = lectern_tests::program::server_with_input(&check, "a guess\n");
     assert!(refused.stderr.contains("invalidCredentials"), "{refused:?}");
+
+    class.file("check.toml", check_config(&slapd).replace("attributes.sis_id", "# attributes.sis_id"));
+    let told = lectern_tests::program::server_with_input(&check, "zoe's password\n").ok().stdout;
+    assert!(told.contains("sis_id is not set, and has no default") && !told.contains("SIS id    4711"), "{told}");
+}
+
+/// Starts one node that asks `slapd`.
+fn cluster_with(slapd: &Slapd) -> Cluster {
+    let mut cluster = Cluster::found(1);
+    cluster.extra_config = settings(slapd);
+    cluster.start_all();
+    cluster
+}
+
+#[test]
+fn admin_corrects_a_wrong_link() {
+    let slapd = Slapd::start(None);
+    let cluster = cluster_with(&slapd);
+    let admin = cluster.admin();
+    // Yan's account has Zoe's number.
+    admin.run(&["account", "create", "yan", "--name", "Yan Yu", "--sis-id", "4711"]).ok();
+    let [zoe, yan] = [(); 2].map(|()| cluster.person("lectern-student"));
+    assert_eq!(sign_in(&zoe, "zoe", "zoe's password").json()["user"]["username"], "yan");
+    assert_eq!(admin.run(&["account", "show", "yan"]).json()["links"][0]["username"], "zoe");
+
+    admin.run(&["account", "unlink", "yan"]).ok();
+    zoe.run(&["whoami"]).refused(3, "NOT_SIGNED_IN");
+    sign_in(&zoe, "zoe", "zoe's password").refused(1, "NOT_FOUND");
+
+    let issued = admin.run(&["account", "code", "yan"]).json();
+    let holder = cluster.activate("yan", issued["codes"][0]["code"].as_str().expect("a code"));
+    sign_in(&yan, "yan", "yan's password").refused(1, "WRONG_STATE");
+    admin.run(&["account", "link", "yan", "--username", "yan"]).ok();
+    sign_in(&yan, "yan", "yan's password").ok();
+    holder.run(&["whoami"]).refused(3, "NOT_SIGNED_IN");
+
+    admin.run(&["account", "unlink", "--all", "--provider", "lpad", "--yes"]).refused(1, "NOT_FOUND");
+    assert_eq!(admin.run(&["account", "unlink", "--all", "--provider", "ldap", "--yes"]).json()["accounts"], 1);
+    yan.run(&["whoami"]).refused(3, "NOT_SIGNED_IN");
+}
+
+#[test]
+fn operator_recovers_from_changed_subjects() {
+    let slapd = Slapd::start(None);
+    let mut cluster = cluster_with(&slapd);
+    let admin = cluster.admin();
+    admin.run(&["account", "create", "z.zhang", "--name", "Zoe Zhang", "--sis-id", "4711"]).ok();
+    admin.run(&["account", "link", "admin", "--username", "ines"]).ok();
+    let device = cluster.person("lectern-instructor");
+    let people = [("zoe", "z.zhang"), ("ines", "admin")];
+    let sign_in_as = |username: &str| sign_in(&device, username, &format!("{username}'s password"));
+    for (username, account) in people {
+        assert_eq!(sign_in_as(username).json()["user"]["username"], account);
+    }
+
+    // A rebuilt directory gives everybody a new entryUUID.
+    let rebuilt = Slapd::start(None);
+    cluster.terminate(1);
+    cluster.extra_config = settings(&rebuilt);
+    cluster.start_node(1);
+    cluster.await_leader();
+    sign_in_as("zoe").refused(1, "WRONG_STATE");
+    sign_in_as("ines").refused(1, "WRONG_STATE");
+
+    let issued = cluster.order(&["admin-code", "admin"]);
+    let admin = cluster.activate("admin", issued["code"].as_str().expect("a code"));
+    assert_eq!(admin.run(&["account", "link", "--all", "--yes"]).json()["accounts"], 2);
+    for (username, account) in people {
+        assert_eq!(sign_in_as(username).json()["user"]["username"], account);
+    }
 }
 
 fn check_config(slapd: &Slapd) -> String {

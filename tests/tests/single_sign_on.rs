@@ -188,6 +188,27 @@ fn refusals_say_what_to_do_and_an_answer_counts_only_for_its_own_sign_in() {
 }
 
 #[test]
+fn links_move_to_a_new_issuer() {
+    let former = OpenId::start(None);
+    let mut class = class(1, &former, "");
+    let [laptop, desktop] = [(); 2].map(|()| class.cluster.person("lectern-student"));
+    by_pasting(&former, &laptop, "zoe").ok();
+
+    let provider = OpenId::start(None);
+    class.cluster.terminate(1);
+    class.cluster.extra_config = settings(&provider, "client_id = 'lectern'");
+    class.cluster.start_node(1);
+    class.cluster.await_leader();
+    class.admin.run(&["account", "link", "--all", "--from", &former.issuer(), "--yes"]).ok();
+    assert_eq!(by_pasting(&provider, &desktop, "zoe").json()["user"]["username"], "z.zhang");
+    laptop.run(&["whoami"]).refused(3, "NOT_SIGNED_IN");
+
+    class.admin.run(&["account", "unlink", "z.zhang", "--provider", "oidc"]).ok();
+    desktop.run(&["whoami"]).refused(3, "NOT_SIGNED_IN");
+    by_pasting(&provider, &desktop, "zoe").refused(1, "NOT_FOUND");
+}
+
+#[test]
 fn a_student_signs_in_on_the_full_screen_after_pasting_something_else_first() {
     let provider = OpenId::start(None);
     let class = class(1, &provider, "");

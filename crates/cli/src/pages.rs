@@ -31,6 +31,7 @@ pages! {
     ListGradeChangesResponse.changes: PastGradeChange;
     ListRegradesResponse.regrades: Thread;
     ListUsersResponse.users: User;
+    ListLinksResponse.links: AccountLink;
     ListCoursesResponse.courses: Course;
     ListEnrollmentsResponse.enrollments: Enrollment;
     ListJoinCodesResponse.join_codes: JoinCode;

@@ -52,6 +52,12 @@ methods! {
     AccountService, ImportUsers, ImportUsersRequest, ImportUsersResponse, Keyed;
     AccountService, IssueCodes, IssueCodesRequest, IssueCodesResponse, Secret;
     AccountService, IssueAdminCode, IssueAdminCodeRequest, IssueAdminCodeResponse, Secret;
+    AccountService, ListLinks, ListLinksRequest, ListLinksResponse, Read;
+    AccountService, LinkAccount, LinkAccountRequest, LinkAccountResponse, Keyed;
+    AccountService, UnlinkAccount, UnlinkAccountRequest, UnlinkAccountResponse, Keyed;
+    AccountService, LinkProvider, LinkProviderRequest, LinkProviderResponse, Keyed;
+    AccountService, UnlinkProvider, UnlinkProviderRequest, UnlinkProviderResponse, Keyed;
+    AccountService, SignOutAccounts, SignOutAccountsRequest, SignOutAccountsResponse, Keyed;
     AssignmentService, CreateAssignment, CreateAssignmentRequest, CreateAssignmentResponse, Keyed;
     AssignmentService, UpdateAssignment, UpdateAssignmentRequest, UpdateAssignmentResponse, Keyed;
     AssignmentService, DeleteAssignment, DeleteAssignmentRequest, DeleteAssignmentResponse, Keyed;

@@ -35,7 +35,12 @@ async fn a_person_is_known_by_their_password_alone() {
     let slapd = Slapd::start(None);
     let directory = by_pattern(&slapd.url());
     let zoe = verify(&directory, "zoe", "zoe's password").await.unwrap();
-    assert_eq!((&*zoe.username, &*zoe.sis_user_id, &*zoe.email), ("zoe", "4711", "zoe@uni.example"));
+    assert_eq!((&*zoe.username, &*zoe.sis_user_id, &*zoe.email), ("zoe", "", "zoe@uni.example"));
+    let with_ids = format!(
+        "url = '{}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'\nattributes.sis_id = 'employeeNumber'",
+        slapd.url()
+    );
+    assert_eq!(verify(&self::directory(&with_ids), "zoe", "zoe's password").await.unwrap().sis_user_id, "4711");
     assert_eq!((&*zoe.name, zoe.subject.len(), zoe.groups.len()), ("Zoe Zhang", 36, 0));
     assert_eq!(verify(&directory, "ines", "ines's password").await.unwrap().groups, [format!("cn=staff,{BASE}")]);
     for (username, password) in [

@@ -12,9 +12,9 @@ use crate::access::gate;
 use crate::clock;
 use crate::requests::{
     accounts, announcements, assignments, attempts, auth, bulk, checks, codes, comments, courses, drafts, enrollments,
-    extensions, final_grades, gates, graders, grades, grading_policy, groups, invitations, join_codes, materials,
-    notifications, outages, overrides, quizzes, receipts, regrades, roster, rubrics, sections, ssh_keys, submissions,
-    teams, terms, threads, time_correction, tutors, uploads,
+    extensions, final_grades, gates, graders, grades, grading_policy, groups, invitations, join_codes, links,
+    materials, notifications, outages, overrides, quizzes, receipts, regrades, roster, rubrics, sections, ssh_keys,
+    submissions, teams, terms, threads, time_correction, tutors, uploads,
 };
 use crate::rules::recorded_texts::Encoded;
 use crate::rules::{idempotency, mail};
@@ -219,6 +219,11 @@ fn handle(tx: &mut Tx<'_, '_>, body: &Body) -> Result<Encoded> {
         Body::CreateUser(it) => call!(accounts::create_user, tx, it),
         Body::UpdateUser(it) => call!(accounts::update_user, tx, it),
         Body::ImportUsers(it) => call!(roster::import_users, tx, it),
+        Body::LinkAccount(it) => call!(links::link_account, tx, it),
+        Body::UnlinkAccount(it) => call!(links::unlink_account, tx, it),
+        Body::LinkProvider(it) => call!(links::link_provider, tx, it),
+        Body::UnlinkProvider(it) => call!(links::unlink_provider, tx, it),
+        Body::SignOutAccounts(it) => call!(links::sign_out_accounts, tx, it),
         Body::CreateCourse(it) => call_sharing!(courses::create_course, tx, it),
         Body::UpdateCourse(it) => call_sharing!(courses::update_course, tx, it),
         Body::Enroll(it) => call!(enrollments::enroll, tx, it),

@@ -85,8 +85,8 @@ Paths are relative to its folder.
     filter             how to find a person, such as (uid={username})
     [sign_in.ldap.attributes]
                        the directory's names for subject [entryUUID],
-                       sis_id [employeeNumber], username [uid], name [cn],
-                       email [mail] and groups [memberOf]
+                       sis_id [none], username [uid], name [cn], email [mail]
+                       and groups [memberOf]
     course_creators    groups whose members can create courses [none]
     unknown_people     refuse people without an account, or create one [refuse]
     timeout_seconds    the longest wait for an answer [5]

@@ -21,7 +21,7 @@ use super::{Api, errors, passwords};
 use crate::limits::ConcurrencyLimit;
 
 /// The name of the directory in accounts: it stays when the directory moves to another address.
-const PROVIDER: &str = "ldap";
+pub(super) const PROVIDER: &str = "ldap";
 /// People whose passwords the directory judges at once.
 const AT_ONCE: usize = 256;
 

@@ -44,6 +44,7 @@ mod grades;
 mod grading;
 mod health;
 mod home;
+mod links;
 mod login_throttle;
 mod mail;
 mod materials;

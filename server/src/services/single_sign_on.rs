@@ -58,6 +58,11 @@ impl SingleSignOn {
         }
     }
 
+    /// Returns the provider's name in links.
+    pub(super) fn issuer(&self) -> &str {
+        &self.provider.settings().issuer
+    }
+
     async fn enter(&self, caller: &Caller) -> Result<(QuotaSlots<IpAddr>, OwnedSemaphorePermit), Status> {
         let address = caller.address.unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED));
         let share = self.by_address.take(&network(address))?;
@@ -112,7 +117,7 @@ impl Api {
         match finished.map_err(|unfinished| refusal(&unfinished))? {
             Finished::Waiting { slow_down } => Ok(v1::FinishSingleSignOnResponse { signed_in: None, slow_down }),
             Finished::SignedIn(claims) => {
-                // A subject is unique only with its issuer. After a move to another provider, accounts are found again.
+                // A subject is unique only with its issuer.
                 let settings = provider.settings();
                 let signed_in =
                     self.sign_in_with_claims(caller, &settings.issuer, claims, settings.unknown_people, label).await?;

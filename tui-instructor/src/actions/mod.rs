@@ -91,6 +91,7 @@ pub const SCOPES: &[Scope] = &[
     IMPORT_SCOPE,
     CODES_SCOPE,
     ACCOUNTS_SCOPE,
+    LINKS_SCOPE,
     ALL_AUDIT_SCOPE,
     DETAIL_SCOPE,
     OUTAGES_SCOPE,

@@ -73,7 +73,19 @@ pub const SUSPEND_ACCOUNT: Action =
 /// An account, for good.
 pub const ERASE: Action =
     Action::new("erase", &["X"], "delete for good …", "Delete the account. Grades and work stay, under a pseudonym.");
+/// Opens the links to identity providers.
+pub const LINKS: Action = Action::new("links", &["L"], "links", "Show the links to your institution's sign-in.");
 const ACCOUNTS_GROUP: Group =
-    Group { name: "accounts", title: "Accounts", actions: &[ADD, EDIT, CODE, SUSPEND_ACCOUNT, IMPORT, ERASE] };
+    Group { name: "accounts", title: "Accounts", actions: &[ADD, EDIT, CODE, SUSPEND_ACCOUNT, IMPORT, ERASE, LINKS] };
 /// Accounts.
 pub const ACCOUNTS_SCOPE: Scope = Scope { name: "accounts", title: "Accounts", groups: &[&ACCOUNTS_GROUP, &LIST] };
+
+/// Links an account.
+pub const LINK: Action =
+    Action::new("link", &["a"], "link", "Link an account to a person at your institution.").in_bar();
+/// Removes the selected link.
+pub const UNLINK: Action =
+    Action::new("unlink", &["x"], "unlink", "Remove the link and end the account's sign-ins.").in_bar();
+const LINKS_GROUP: Group = Group { name: "links", title: "Links", actions: &[LINK, UNLINK] };
+/// The links between accounts and identity providers.
+pub const LINKS_SCOPE: Scope = Scope { name: "links", title: "Links", groups: &[&LINKS_GROUP, &LIST] };

@@ -74,6 +74,34 @@ pub enum AccountCommand {
         #[arg(long)]
         yes: bool,
     },
+    /// List the links between accounts and your institution's sign-in.
+    Links,
+    /// Link an account to a person at your institution, or relink a whole provider.
+    ///
+    /// The person's next sign-in completes the link. It ends the account's password and its earlier sign-ins, tokens and ssh keys.
+    Link(LinkArgs),
+    /// Unlink an account, or all accounts of a provider.
+    ///
+    /// This ends their sign-ins, tokens and ssh keys. After you unlink one account, only `account link` gives it to the same
+    /// person again.
+    Unlink(UnlinkArgs),
+    /// End an account's sign-ins, tokens, ssh keys and one-time code.
+    ///
+    /// The owner can sign in again. The sign-in that runs this command stays.
+    SignOut {
+        /// Username or id.
+        #[arg(required_unless_present = "old_links")]
+        user: Option<String>,
+        /// Sign out every account that `account links` shows as old.
+        #[arg(long, conflicts_with = "user")]
+        old_links: bool,
+        /// Don't ask for confirmation.
+        #[arg(long)]
+        yes: bool,
+        /// Why.
+        #[command(flatten)]
+        reason: ReasonArg,
+    },
     /// List the accounts whose addresses the mail server refuses.
     Refused,
     /// Reactivate a suspended account.
@@ -84,6 +112,55 @@ pub enum AccountCommand {
         #[command(flatten)]
         reason: ReasonArg,
     },
+}
+
+/// Arguments of `account link`.
+#[derive(Args, Debug)]
+pub struct LinkArgs {
+    /// Username or id of the account.
+    #[arg(required_unless_present = "all")]
+    pub user: Option<String>,
+    /// The person's username at the provider.
+    #[arg(long, required_unless_present_any = ["subject", "all"])]
+    pub username: Option<String>,
+    /// The provider's permanent id for the person, as `lectern-server sign-in check` shows it.
+    #[arg(long, conflicts_with = "username")]
+    pub subject: Option<String>,
+    /// `ldap` or `oidc`. Needed only if the server has both.
+    #[arg(long)]
+    pub provider: Option<String>,
+    /// Relink all linked accounts, after the provider's subjects or its issuer changed.
+    #[arg(long, conflicts_with_all = ["user", "username", "subject"])]
+    pub all: bool,
+    /// With --all: move the links from this provider, such as the former issuer.
+    #[arg(long, value_name = "PROVIDER", conflicts_with_all = ["user", "username", "subject"])]
+    pub from: Option<String>,
+    /// Don't ask for confirmation.
+    #[arg(long)]
+    pub yes: bool,
+    /// Why.
+    #[command(flatten)]
+    pub reason: ReasonArg,
+}
+
+/// Arguments of `account unlink`.
+#[derive(Args, Debug)]
+pub struct UnlinkArgs {
+    /// Username or id of the account.
+    #[arg(required_unless_present = "all")]
+    pub user: Option<String>,
+    /// `ldap`, `oidc` or an issuer. Without it, the account loses all its links.
+    #[arg(long)]
+    pub provider: Option<String>,
+    /// Unlink all accounts of the provider.
+    #[arg(long, conflicts_with = "user", requires = "provider")]
+    pub all: bool,
+    /// Don't ask for confirmation.
+    #[arg(long)]
+    pub yes: bool,
+    /// Why.
+    #[command(flatten)]
+    pub reason: ReasonArg,
 }
 
 /// A new account.

@@ -42,7 +42,7 @@ use lectern_cli::{calendar, notification, search};
 use lectern_tui_kit::guide::GuideCommand;
 use lectern_tui_kit::settings::TuiArgs;
 
-pub use account::{AccountCommand, CreateAccountArgs, UpdateAccountArgs};
+pub use account::{AccountCommand, CreateAccountArgs, LinkArgs, UnlinkArgs, UpdateAccountArgs};
 pub use announcement::AnnouncementCommand;
 pub use assignment::{AssignmentCommand, SettingsArgs};
 pub use audit::{AuditCommand, AuditFilterArgs};

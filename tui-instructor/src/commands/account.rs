@@ -7,6 +7,7 @@ use lectern_sis::read_people;
 use serde_json::json;
 
 use super::codes::{NO_CODES, left_out};
+use super::link;
 use super::registrar;
 use super::retention;
 use super::roster::show_import;
@@ -16,10 +17,11 @@ pub async fn run(command: AccountCommand, session: &Session) -> Result<()> {
     match command {
         AccountCommand::Create(args) => create(args, session).await,
         AccountCommand::List { contains } => list(contains, session).await,
-        AccountCommand::Show { user } => {
-            let user = session.call(v1::GetUserRequest { user }).await?.user.unwrap_or_default();
-            session.show(json::user(&user), || describe(&user))
-        }
+        AccountCommand::Show { user } => show(user, session).await,
+        AccountCommand::Links => link::list(session).await,
+        AccountCommand::Link(args) => link::link(args, session).await,
+        AccountCommand::Unlink(args) => link::unlink(args, session).await,
+        AccountCommand::SignOut { user, yes, reason, .. } => link::sign_out(user, reason.reason, yes, session).await,
         AccountCommand::Update(args) => update(args, session).await,
         AccountCommand::Import { file, all_or_nothing, preview } => {
             let people = read_people(&[registrar::file(&file)?]).map_err(registrar::bad_file)?;
@@ -39,6 +41,17 @@ pub async fn run(command: AccountCommand, session: &Session) -> Result<()> {
         AccountCommand::Refused => refused(session).await,
         AccountCommand::Reactivate { user, reason } => set_state(user, v1::UserState::Active, reason, session).await,
     }
+}
+
+async fn show(user: String, session: &Session) -> Result<()> {
+    let response = session.call(v1::GetUserRequest { user }).await?;
+    let user = response.user.unwrap_or_default();
+    let mut value = json::user(&user);
+    value["links"] = response.links.iter().map(link::to_json).collect();
+    session.show(value, || {
+        let lines: Vec<_> = std::iter::once(describe(&user)).chain(response.links.iter().map(link::describe)).collect();
+        lines.join("\n")
+    })
 }
 
 /// Asks first, by name: it cannot be taken back.

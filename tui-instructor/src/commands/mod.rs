@@ -20,6 +20,7 @@ pub mod group;
 pub mod item;
 pub mod join_code;
 mod latecomers;
+pub mod link;
 mod mastery;
 mod material;
 mod outage;

@@ -278,6 +278,10 @@ changes! {
     UpdateUser: UpdateUserRequest => UpdateUserResponse,
     /// An account goes for good.
     EraseUser: EraseUserRequest => EraseUserResponse,
+    /// Links an account to a person at an identity provider.
+    LinkAccount: LinkAccountRequest => LinkAccountResponse,
+    /// Removes an account's link.
+    UnlinkAccount: UnlinkAccountRequest => UnlinkAccountResponse,
     /// Accounts are imported, or looked at.
     ImportUsers: ImportUsersRequest => ImportUsersResponse,
 }

@@ -310,6 +310,10 @@ reads! {
         };
         all(session, request, reply).await?
     }
+    /// The links between accounts and identity providers.
+    Links => Vec<v1::AccountLink> {
+        all(session, |page_token| v1::ListLinksRequest { page_size: PAGE, page_token }, reply).await?
+    }
     /// Codes with which students join a course.
     JoinCodes(course: String) => Vec<v1::JoinCode> {
         let request = |page_token| v1::ListJoinCodesRequest {

@@ -13,8 +13,9 @@ use super::codes::CodesScreen;
 use super::fields::{changed, name_again, reason, toggle};
 use super::form::{FormScreen, Work};
 use super::import;
-use super::listing::{Listing, Rows};
-use crate::actions::{self, CODE, EDIT, ERASE, IMPORT, SUSPEND_ACCOUNT};
+use super::links::Links;
+use super::listing::{Listing, Rows, screen_of};
+use crate::actions::{self, CODE, EDIT, ERASE, IMPORT, LINKS, SUSPEND_ACCOUNT};
 use crate::commands::rights_in_words;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::Model;
@@ -95,6 +96,7 @@ impl Listing for Accounts {
         match (*action, rows.selected()) {
             (SUSPEND_ACCOUNT, Some(user)) => cx.push(suspend_form(user)),
             (ERASE, Some(user)) => cx.push(erase_form(user)),
+            (LINKS, _) => cx.push(screen_of(Links)),
             (IMPORT, _) => cx.push(import::accounts()),
             _ => return false,
         }

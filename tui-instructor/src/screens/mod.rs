@@ -26,6 +26,7 @@ mod groups;
 pub mod home;
 mod import;
 mod join_codes;
+mod links;
 pub mod listing;
 mod materials;
 mod openings;

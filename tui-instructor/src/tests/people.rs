@@ -128,6 +128,29 @@ fn an_account_is_deleted_for_good_once_its_name_is_typed_again() {
 }
 
 #[test]
+fn unlink_asks_first() {
+    let (mut program, mut fake) = after("A L x");
+    program.assert_shows("Unlink ada from a.lovelace?");
+    assert!(fake.changes.is_empty());
+    keys(&mut program, &mut fake, "y");
+    let Some(Change::UnlinkAccount(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    assert_eq!((&*request.user, &*request.provider), ("ada", "ldap"));
+    keys(&mut program, &mut fake, "j x");
+    program.assert_shows("This link is already removed.");
+}
+
+#[test]
+fn link_form_sends_both_usernames() {
+    let (mut program, mut fake) = after("A L a");
+    program.type_text("chen");
+    program.keys("tab");
+    program.type_text("c.ning");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Some(Change::LinkAccount(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    assert_eq!((&*request.user, &*request.username), ("chen", "c.ning"));
+}
+
+#[test]
 fn who_is_no_administrator_hears_why_accounts_are_not_for_them() {
     let mut fake = Fake::new(Mood::Busy);
     let mut model = signed_in();

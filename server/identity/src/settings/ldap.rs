@@ -71,7 +71,7 @@ fn wrong_password_minutes() -> u32 {
 pub struct Attributes {
     /// A name that never changes and is never given to somebody else.
     pub subject: String,
-    /// The id in the registrar's files.
+    /// The id in the registrar's files. It has no default: an employee's number may be some student's id.
     pub sis_id: String,
     /// The username.
     pub username: String,
@@ -86,7 +86,7 @@ pub struct Attributes {
 impl Default for Attributes {
     fn default() -> Self {
         let [subject, sis_id, username, name, email, groups] =
-            ["entryUUID", "employeeNumber", "uid", "cn", "mail", "memberOf"].map(str::to_owned);
+            ["entryUUID", "", "uid", "cn", "mail", "memberOf"].map(str::to_owned);
         Self { subject, sis_id, username, name, email, groups }
     }
 }

@@ -9,8 +9,8 @@ use crate::leaks_tests::scene::Scene;
 use crate::requests::{
     accesses, accounts, announcements, assignments, attempts, audit, auth, bulk, calendar, checks, codes, comments,
     courses, drafts, enrollments, extensions, feedback, files, gates, gradebook, graders, grades, grading_policy, home,
-    join_codes, mail, materials, notifications, outages, overrides, quizzes, receipts, registrar, regrades, retention,
-    rubrics, search, sections, ssh_keys, statistics, teams, terms, threads, tutors, uploads,
+    join_codes, links, mail, materials, notifications, outages, overrides, quizzes, receipts, registrar, regrades,
+    retention, rubrics, search, sections, ssh_keys, statistics, teams, terms, threads, tutors, uploads,
 };
 use crate::store::refusal;
 
@@ -70,6 +70,7 @@ impl Scene {
         ask!(outages::plan_outage_extension, PlanOutageExtensionRequest { extension: outage });
         ask!(notifications::list_notifications, ListNotificationsRequest {});
         ask!(accounts::list_users, ListUsersRequest {});
+        ask!(links::list_links, ListLinksRequest {});
         ask!(courses::list_courses, ListCoursesRequest {});
         ask!(courses::list_courses, ListCoursesRequest { all: true });
         ask!(courses::list_courses, ListCoursesRequest { left: true });

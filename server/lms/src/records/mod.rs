@@ -22,6 +22,7 @@ pub(crate) mod group;
 pub(crate) mod late_work;
 pub(crate) mod lateness;
 pub(crate) mod line_comments;
+pub(crate) mod link;
 pub(crate) mod mail;
 pub(crate) mod marking;
 pub mod mastery;

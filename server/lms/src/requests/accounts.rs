@@ -6,14 +6,15 @@
 use lectern_proto::internal::v1::{ClusterRecord, FoundCluster, UserRecord, Words};
 use lectern_proto::v1::{
     AccountRights, CreateUserRequest, CreateUserResponse, EnrollmentState, EventKind, GetUserRequest, GetUserResponse,
-    ListUsersRequest, ListUsersResponse, UpdateUserRequest, UpdateUserResponse, User, UserEnrollment, UserState,
+    LinkState, ListUsersRequest, ListUsersResponse, UpdateUserRequest, UpdateUserResponse, User, UserEnrollment,
+    UserState,
 };
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
-use crate::records::account;
-use crate::requests::{auth, enrollments};
+use crate::records::{account, link};
+use crate::requests::{auth, enrollments, identities};
 use crate::rules::audit::{self, Entry};
 use crate::rules::unknown_fields;
 use crate::store::keys::key1;
@@ -21,7 +22,7 @@ use crate::store::lookup::{self, CLUSTER_KEY};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::words::{self, Value, because, names, trail};
-use crate::store::{Order, Store, StoreExt, tables, validate};
+use crate::store::{Order, Store, StoreExt, levels, tables, validate};
 
 /// The feature level of a cluster that was founded by the first release, which raised it afterwards.
 const FIRST_FEATURE_LEVEL: u32 = 1;
@@ -176,6 +177,13 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
         record.code_expires_at_ms = 0;
     }
     record.user = Some(user.clone());
+    let is_promoted = user.rights.unwrap_or_default().admin && !before.rights.unwrap_or_default().admin;
+    if is_promoted && record.ever_activated && tx.context.feature_level >= levels::ACCOUNT_LINKS {
+        record.was_promoted = true;
+        if link::has_old(&record) {
+            identities::secure(tx, &mut record, &trail::became_administrator())?;
+        }
+    }
     if request.state.is_some() && matches!(state, UserState::Suspended | UserState::Deleted) {
         record.code_hash.clear();
         record.code_expires_at_ms = 0;
@@ -293,7 +301,10 @@ pub fn get_user(view: &View<'_>, request: &GetUserRequest) -> Result<GetUserResp
     }
     let admin = view.actor.rights().admin;
     let code_expires_at_ms = record.code_expires_at_ms;
+    let mut links = link::list(&record);
+    links.retain(|link| admin || (user.user_id == me.user_id && link.state() != LinkState::Blocked));
     Ok(GetUserResponse {
+        links,
         enrollments: enrollments_seen(view, &user.user_id)?,
         code_expires_at_ms: (admin && !record.code_hash.is_empty()).then_some(code_expires_at_ms),
         user: Some(user),

@@ -14,6 +14,7 @@ use crate::access::actor::{Actor, CourseAccess};
 use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::records::account::{self, state_in_words};
+use crate::records::link;
 use crate::requests::accounts;
 use crate::requests::auth::{HASH_BYTES, require_lifetime};
 use crate::rules::audit::{self, Entry};
@@ -129,9 +130,9 @@ fn has_code(record: &UserRecord, now_ms: i64) -> bool {
     !record.code_hash.is_empty() && record.code_expires_at_ms > now_ms
 }
 
-/// Returns whether an account waits for its first code to be used.
+/// Returns whether an account waits for its first code to be used. A linked account waits for its owner instead.
 fn is_unused(record: &UserRecord) -> bool {
-    !record.ever_activated && record.user.as_ref().is_some_and(|user| user.state() == UserState::Invited)
+    !link::is_in_use(record) && record.user.as_ref().is_some_and(|user| user.state() == UserState::Invited)
 }
 
 /// The issuer of codes, and their authority.

@@ -20,7 +20,7 @@ use crate::rules::{audit, schedule, usage};
 use crate::store::keys::{NO_ID, key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::{self, names, trail};
-use crate::store::{Order, StoreExt, limits, tables, validate};
+use crate::store::{Order, StoreExt, levels, limits, tables, validate};
 
 /// Entries of the trail that are looked at in one go.
 const BATCH: usize = 200;
@@ -32,6 +32,8 @@ const ID_CHARS: usize = 10;
 const SMALL_NUMBER: usize = 5;
 /// Entries that tell what somebody was called before: names that nobody looks for any more.
 const RENAMINGS: [&str; 4] = ["account.name", "account.email", "account.sis-id", "account.sortable-name"];
+/// Entries that hold the person's username or subject at an identity provider.
+const LINKS: [&str; 2] = ["account.link", "account.unlink"];
 
 /// Entries whose values are words of the trail's own: an account called `admin` takes the rights of nobody else along.
 const OWN_WORDS: [&str; 8] = [
@@ -71,7 +73,7 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     tx.put_raw(tables::UsersByName, key1(&user.username), user.user_id.clone().into_bytes());
     accounts::index_sis_id(tx, &before.sis_user_id, &user);
     record.user = Some(user.clone());
-    identities::forget(tx, &mut record);
+    identities::forget(tx, &mut record)?;
     accounts::save(tx, &record);
     // It has the address that the mail server refused.
     if tx.store.contains(tables::MailPeople, &key1(&user.user_id))? {
@@ -143,7 +145,8 @@ pub(crate) fn go_on(tx: &mut Tx<'_, '_>, erasure: &ScheduledErasure) -> Result<u
             reason_words: words(&entry.reason_words),
             ..entry.clone()
         };
-        if changed.subject == erasure.by && RENAMINGS.contains(&&*entry.action) {
+        let is_link = tx.context.feature_level >= levels::ACCOUNT_LINKS && LINKS.contains(&&*entry.action);
+        if changed.subject == erasure.by && (is_link || RENAMINGS.contains(&&*entry.action)) {
             (changed.before, changed.after) = (String::new(), String::new());
         }
         everywhere |= changed.subject == erasure.by && tells_of_an_admin(&entry);

@@ -188,8 +188,6 @@ fn a_key_signs_in_only_through_a_gate_and_nothing_begins_below_its_level() {
 fn the_key_of_a_university_account_works_as_long_as_its_latest_sign_in() {
     const LIFETIME_MS: i64 = 90 * 24 * 3_600_000;
     let mut scene = Scene::new();
-    scene.fingerprint =
-        scene.world.run::<v1::AddSshKeyResponse>("bob", add_key(OTHER_KEY)).unwrap().key.unwrap().fingerprint;
     for round in ["first", "second"] {
         let claims = SignInWithClaims {
             provider: "ldap".into(),
@@ -200,6 +198,10 @@ fn the_key_of_a_university_account_works_as_long_as_its_latest_sign_in() {
             ..SignInWithClaims::default()
         };
         scene.world.run::<SignInResponse>("", Body::SignInWithClaims(claims)).unwrap();
+        if round == "first" {
+            let added = scene.world.run::<v1::AddSshKeyResponse>(round, add_key(OTHER_KEY)).unwrap();
+            scene.fingerprint = added.key.unwrap().fingerprint;
+        }
         scene.world.now_ms += LIFETIME_MS - 60_000;
         scene.by_key(&format!("{round} key")).unwrap();
         scene.world.now_ms += 60_000;

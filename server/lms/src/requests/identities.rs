@@ -1,47 +1,59 @@
-//! Signing in with an account of an identity provider, such as a university's directory.
+//! Signing in through an identity provider, such as a university's directory.
 //!
-//! The API layer verifies people with the provider, and hands over what it says of them. An account belongs to the
-//! provider's name for its owner, which never changes. The first sign-in finds the account by SIS id, else by username,
-//! and never by e-mail address: people choose those themselves. An administrator's account is found by SIS id alone,
-//! since a username there may be anybody's.
+//! The API layer verifies the person with the provider and passes on the claims. The first sign-in links an account
+//! (`matching.rs`) to the provider's subject, the person's permanent id there. `links.rs` has the administrators' commands.
 //!
-//! The provider's password replaces the one that the account had here. The last administrator with a password keeps it,
-//! for the day on which the provider can't be reached.
+//! Somebody else may have held the account before, such as an instructor who used its one-time code. The first sign-in therefore
+//! ends the password and all earlier sign-ins, tokens, keys and codes. The last administrator with a password keeps it, in case the
+//! provider is down.
+
+mod matching;
 
 use lectern_proto::internal::v1::{Identity, SignInWithClaims, UserRecord};
 use lectern_proto::v1::{SignInResponse, User, UserState};
 
+use crate::access::actor::Actor;
 use crate::access::context::Tx;
 use crate::records::account::{self, state_in_words};
+use crate::records::link;
 use crate::requests::{accounts, auth, enrollments};
 use crate::rules::audit::{self, Entry};
 use crate::store::keys::key1;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::{because, trail};
-use crate::store::{Store, tables, validate};
+use crate::store::words::{Value, because, trail};
+use crate::store::{Store, StoreExt, levels, tables, validate};
 
-/// Signs a person in for whom a provider vouches, and links their account to them the first time. Like a one-time code,
-/// the first sign-in activates an invited account.
+/// Signs in a person whom a provider has verified. Their first sign-in links the account, and activates it if it is invited.
 pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<SignInResponse> {
     if claims.provider.is_empty() || claims.subject.is_empty() {
         return refuse(because::no_subject());
     }
-    let linked = tx.store.get(tables::UsersByIdentity.into(), &identity_key(&claims.provider, &claims.subject))?;
-    let before = match linked {
-        Some(user_id) => account::existing(tx.store, &String::from_utf8_lossy(&user_id))?,
-        None => link(tx, claims)?,
+    let before = match link::by_subject(tx.store, &claims.provider, &claims.subject)? {
+        Some(record) => record,
+        None => link_first_match(tx, claims)?,
     };
     let mut record = before.clone();
     let mut user = record.user.clone().unwrap_or_default();
     if !matches!(user.state(), UserState::Invited | UserState::Active) {
         return refuse(because::this_account_is(&state_in_words(user.state())));
     }
+    if has_link_rules(tx) {
+        matching::check_old_link(&record, claims)?;
+        end_earlier_access(tx, &mut record, &mut user, claims)?;
+    } else if may_lose_password(tx.store, &record)? {
+        clear_password(&mut record);
+    }
+    fill_in(tx, &mut user, claims)?;
+    let old_user = before.user.clone().unwrap_or_default();
     if let Some(identity) = record.identities.iter_mut().find(|identity| identity.provider == claims.provider) {
         identity.valid_until_ms = tx.now_ms().saturating_add(claims.token_lifetime_ms);
         follow_groups(identity, &mut user, claims);
+        if has_link_rules(tx) {
+            record_sign_in(identity, &old_user, &user, claims);
+        }
     }
-    fill_in(tx, &mut user, claims)?;
-    accounts::write_audit(tx, &before.user.clone().unwrap_or_default(), &user, &trail::from_provider(&claims.provider));
+    link::lift_blocks(&mut record, &claims.provider);
+    accounts::write_audit(tx, &old_user, &user, &trail::from_provider(&claims.provider));
     let is_first = !record.ever_activated;
     if is_first {
         let (subject, before) = (user.username.clone(), state_in_words(user.state()));
@@ -55,14 +67,9 @@ pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims
         audit::write(tx, entry);
         user.set_state(UserState::Active);
         record.ever_activated = true;
-        record.code_hash.clear();
-        record.code_expires_at_ms = 0;
+        clear_code(&mut record);
     }
     record.user = Some(user.clone());
-    if !record.password_hash.is_empty() && may_lose_password(tx.store, &user)? {
-        record.password_hash.clear();
-        record.password_version += 1;
-    }
     if record != before {
         accounts::save(tx, &record);
     }
@@ -79,58 +86,135 @@ pub fn normal_username(text: &str) -> Option<String> {
     account::username(text).ok()
 }
 
-/// Returns the key under which an account is found by what a provider calls its owner.
-fn identity_key(provider: &str, subject: &str) -> Vec<u8> {
-    let mut hasher = blake3::Hasher::new();
-    // The length keeps apart what two of them would spell alike.
-    hasher.update(&(provider.len() as u64).to_be_bytes()).update(provider.as_bytes()).update(subject.as_bytes());
-    hasher.finalize().as_bytes().to_vec()
+fn has_link_rules(tx: &Tx<'_, '_>) -> bool {
+    tx.context.feature_level >= levels::ACCOUNT_LINKS
 }
 
-/// Links the account of somebody who signs in with this provider for the first time. People without one get one, if the
-/// node asks for that.
-fn link(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> {
-    let mut record = match first_match(tx.store, claims)? {
+/// Links the account of a person whose subject is new. Creates an account for an unknown person if the claims allow it.
+fn link_first_match(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> {
+    let find = if has_link_rules(tx) { matching::find } else { matching::find_at_level_9 };
+    let mut record = match find(tx.store, claims)? {
         Some(record) => record,
         None if claims.create_unknown => create(tx, claims)?,
         None => return refuse(because::nobody_added_you(&claims.username)),
     };
-    let user = record.user.clone().unwrap_or_default();
-    if record.identities.iter().any(|identity| identity.provider == claims.provider) {
-        return refuse(because::account_of_another(&user.username));
+    let pending = take_link(tx, &mut record, &claims.provider)?.unwrap_or_default();
+    let mut identity = Identity { provider: claims.provider.clone(), subject: claims.subject.clone(), ..pending };
+    let mut after = claims.provider.clone();
+    if has_link_rules(tx) {
+        identity.username = link::provider_username(&claims.username);
+        identity.linked_at_ms = tx.now_ms();
+        identity.secured = false;
+        after = link::describe(&identity);
     }
-    let (provider, subject) = (claims.provider.clone(), claims.subject.clone());
-    tx.put_raw(tables::UsersByIdentity, identity_key(&provider, &subject), user.user_id.into_bytes());
-    let username = user.username;
-    audit::write(tx, Entry { action: "account.link", subject: &username, after: &provider, ..Entry::default() });
-    record.identities.push(Identity { provider, subject, ..Identity::default() });
+    put_link(tx, &mut record, identity);
+    let username = record.user.clone().unwrap_or_default().username;
+    audit::write(tx, Entry { action: "account.link", subject: &username, after: &after, ..Entry::default() });
     accounts::save(tx, &record);
     Ok(record)
 }
 
-/// Returns the account that a person has who was never here with this provider.
-fn first_match(store: &dyn Store, claims: &SignInWithClaims) -> Result<Option<UserRecord>> {
-    if !claims.sis_user_id.is_empty()
-        && let Some(record) = account::by_sis_id(store, &claims.sis_user_id)?
-    {
-        return Ok(Some(record));
-    }
-    let Some(record) = account::by_username(store, &claims.username)? else { return Ok(None) };
-    let user = record.user.clone().unwrap_or_default();
-    if !claims.sis_user_id.is_empty() && !user.sis_user_id.is_empty() {
-        return refuse(because::account_of_another(&user.username));
-    }
-    let rights = user.rights.unwrap_or_default();
-    if rights.admin || rights.operator || rights.tutor || rights.runner {
-        return refuse(because::username_is_not_enough(&user.username));
-    }
-    Ok(Some(record))
-}
-
 fn create(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> {
     let username = account::username(&claims.username)?;
+    if has_link_rules(tx) && tx.store.contains(tables::UsersByName, &key1(&username))? {
+        return refuse(because::account_of_another(&username));
+    }
     let name = validate::line("name", &claims.name).unwrap_or_else(|_| username.clone());
     Ok(accounts::create(tx, User { username, name, ..User::default() }, &"first sign-in"))
+}
+
+/// Locks out whoever had the account before its link, or through a password that this sign-in replaces.
+fn end_earlier_access(
+    tx: &mut Tx<'_, '_>,
+    record: &mut UserRecord,
+    user: &mut User,
+    claims: &SignInWithClaims,
+) -> Result<()> {
+    let is_new = link::find(record, &claims.provider).is_some_and(|link| link.linked_at_ms > 0 && !link.secured);
+    let has_password = !record.password_hash.is_empty();
+    if is_new && has_password {
+        reset_mail_settings(tx, &user.user_id)?;
+    }
+    // The address may be the earlier holder's: an instructor's from the roster, or a wrongly linked person's.
+    let is_doubtful = (has_password && !record.made_by_course_id.is_empty()) || !record.blocked_identities.is_empty();
+    let email = account::email(&claims.email).unwrap_or_default();
+    if is_new && is_doubtful && !email.is_empty() {
+        user.email = email;
+    }
+    let is_first = (is_new && record.ever_activated) || link::has_old(record);
+    let loses_password = may_lose_password(tx.store, record)?;
+    if loses_password {
+        clear_password(record);
+    }
+    clear_code(record);
+    if is_first {
+        secure(tx, record, &trail::first_provider_sign_in(&claims.provider))?;
+    } else if loses_password {
+        sign_out(tx, record, &trail::provider_replaced_password(&claims.provider))?;
+    }
+    Ok(())
+}
+
+/// Signs out a linked account, so that nothing from before its links works any more. The caller saves the record.
+///
+/// An administrator loses the password too if it may date from before they had that right: an instructor could know it.
+pub(crate) fn secure(tx: &mut Tx<'_, '_>, record: &mut UserRecord, reason: &dyn Value) -> Result<()> {
+    if is_admin(record) && (record.was_promoted || !record.made_by_course_id.is_empty()) {
+        clear_password(record);
+    }
+    for identity in record.identities.iter_mut().filter(|identity| identity.linked_at_ms == 0) {
+        identity.secured = true;
+    }
+    sign_out(tx, record, reason)
+}
+
+/// Ends an account's sign-ins, tokens, ssh keys and one-time code, with an audit entry. The caller saves the record.
+pub(crate) fn sign_out(tx: &mut Tx<'_, '_>, record: &mut UserRecord, reason: &dyn Value) -> Result<()> {
+    let user = record.user.clone().unwrap_or_default();
+    clear_code(record);
+    revoke_others(tx, &user.user_id)?;
+    audit::write(tx, Entry { action: "account.sign-out", subject: &user.username, reason, ..Entry::default() });
+    Ok(())
+}
+
+/// Revokes an account's tokens and keys. The token of the running command stays, so that administrators don't lock themselves out.
+pub(crate) fn revoke_others(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
+    let own = if let Actor::Person { token_id, .. } = &tx.actor { Some(token_id.clone()) } else { None };
+    auth::revoke_all(tx, user_id, own.as_deref())
+}
+
+/// Turns all kinds of mail on again.
+pub(crate) fn reset_mail_settings(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
+    if tx.store.contains(tables::MailPeople, &key1(user_id))? {
+        tx.delete(tables::MailPeople, key1(user_id));
+    }
+    Ok(())
+}
+
+/// Invalidates the account's one-time code.
+pub(crate) fn clear_code(record: &mut UserRecord) {
+    record.code_hash.clear();
+    record.code_expires_at_ms = 0;
+}
+
+/// Removes the password. The new version also fails sign-ins that have already verified it.
+fn clear_password(record: &mut UserRecord) {
+    if !record.password_hash.is_empty() {
+        record.password_hash.clear();
+        record.password_version += 1;
+    }
+}
+
+/// Updates a link after a sign-in that changed the account from `before` to `after`.
+fn record_sign_in(identity: &mut Identity, before: &User, after: &User, claims: &SignInWithClaims) {
+    identity.username = link::provider_username(&claims.username);
+    identity.secured = true;
+    if after.email != before.email {
+        identity.given_email.clone_from(&after.email);
+    }
+    if after.sis_user_id != before.sis_user_id {
+        identity.given_sis_user_id.clone_from(&after.sis_user_id);
+    }
 }
 
 /// Gives the right to create courses to members of certain groups, and takes it away again if it came from there.
@@ -156,10 +240,17 @@ fn fill_in(tx: &mut Tx<'_, '_>, user: &mut User, claims: &SignInWithClaims) -> R
     Ok(())
 }
 
-/// Returns whether another administrator could still sign in with a password.
-fn may_lose_password(store: &dyn Store, user: &User) -> Result<bool> {
-    let is_admin = user.rights.unwrap_or_default().admin;
-    Ok(!is_admin || accounts::has_other_admin(store, &user.user_id, |other| !other.password_hash.is_empty())?)
+/// Returns true if the account has a password, and is not the last administrator with one.
+fn may_lose_password(store: &dyn Store, record: &UserRecord) -> Result<bool> {
+    if record.password_hash.is_empty() {
+        return Ok(false);
+    }
+    let user_id = record.user.as_ref().map_or("", |user| &user.user_id);
+    Ok(!is_admin(record) || accounts::has_other_admin(store, user_id, |other| !other.password_hash.is_empty())?)
+}
+
+fn is_admin(record: &UserRecord) -> bool {
+    record.user.as_ref().is_some_and(|user| user.rights.unwrap_or_default().admin)
 }
 
 /// Returns whether an account depends on a provider that has not vouched for its owner lately.
@@ -168,11 +259,37 @@ pub(crate) fn has_lapsed(record: &UserRecord, now_ms: i64) -> bool {
     record.password_hash.is_empty() && valid_until_ms.is_some_and(|until_ms| until_ms <= now_ms)
 }
 
-/// Forgets what providers call the owner of an account.
-pub(crate) fn forget(tx: &mut Tx<'_, '_>, record: &mut UserRecord) {
-    for identity in record.identities.drain(..) {
-        tx.delete(tables::UsersByIdentity, key1(&*identity_key(&identity.provider, &identity.subject)));
+/// Adds a link to the record and to the index. The record must have no link to that provider. The caller saves it.
+pub(crate) fn put_link(tx: &mut Tx<'_, '_>, record: &mut UserRecord, identity: Identity) {
+    if let Some((table, key)) = link::index_row(&identity) {
+        tx.put_raw(table, key, record.user.clone().unwrap_or_default().user_id.into_bytes());
     }
+    record.identities.push(identity);
+}
+
+/// Removes the link to a provider from the record and from the index, and returns it. The caller saves the record.
+pub(crate) fn take_link(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str) -> Result<Option<Identity>> {
+    let Some(position) = record.identities.iter().position(|identity| identity.provider == provider) else {
+        return Ok(None);
+    };
+    let identity = record.identities.remove(position);
+    let user_id = record.user.clone().unwrap_or_default().user_id;
+    // Two relinked accounts can wait for the same username, and only one of them owns the row.
+    if let Some((table, key)) = link::index_row(&identity)
+        && tx.store.get(table, &key)?.is_some_and(|owner| owner == user_id.as_bytes())
+    {
+        tx.delete(table, key);
+    }
+    Ok(Some(identity))
+}
+
+/// Removes all links of an account that is erased, also the blocked ones.
+pub(crate) fn forget(tx: &mut Tx<'_, '_>, record: &mut UserRecord) -> Result<()> {
+    for identity in record.identities.clone() {
+        take_link(tx, record, &identity.provider)?;
+    }
+    record.blocked_identities.clear();
+    Ok(())
 }
 
 #[cfg(test)]

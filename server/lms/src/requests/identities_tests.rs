@@ -108,7 +108,8 @@ fn an_address_finds_no_account_and_a_username_no_administrator() {
     assert_eq!(sign_in(&mut world, stranger), Err("NOT_FOUND".into()));
     change(&mut world, "root", |record| record.user.as_mut().unwrap().sis_user_id.clear());
     assert_eq!(sign_in(&mut world, claims("uuid-5", "root", "")), Err("WRONG_STATE".into()));
-    let root = sign_in(&mut world, claims("uuid-5", "somebody", "sis-root")).unwrap();
+    assert_eq!(sign_in(&mut world, claims("uuid-5", "somebody", "sis-root")), Err("WRONG_STATE".into()));
+    let root = sign_in(&mut world, claims("uuid-5", "root", "sis-root")).unwrap();
     assert_eq!(root.username, "root");
 }
 

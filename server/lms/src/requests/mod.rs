@@ -30,6 +30,7 @@ pub mod home;
 pub mod identities;
 pub mod invitations;
 pub mod join_codes;
+pub mod links;
 pub mod mail;
 pub mod materials;
 pub mod notifications;

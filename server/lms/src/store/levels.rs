@@ -40,6 +40,9 @@ pub const RETENTION: u32 = 9;
 pub const MAIL: u32 = 9;
 /// From here on people sign in with accounts of an identity provider.
 pub const IDENTITY_PROVIDERS: u32 = 9;
+/// Administrators link and unlink accounts. A first sign-in through a provider checks id against username, and ends earlier
+/// sign-ins.
+pub const ACCOUNT_LINKS: u32 = 10;
 /// From here on people have ssh keys, and sign in through ssh gates.
 pub const SSH: u32 = 9;
 /// From here on the staff publish answers for the tutor. Below it the fields for that are ignored.
@@ -65,6 +68,11 @@ pub fn needed(body: &Body) -> u32 {
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
         Body::CorrectTime(_) => CONFIRMED_TIME,
         Body::SignInWithClaims(_) => IDENTITY_PROVIDERS,
+        Body::LinkAccount(_)
+        | Body::UnlinkAccount(_)
+        | Body::LinkProvider(_)
+        | Body::UnlinkProvider(_)
+        | Body::SignOutAccounts(_) => ACCOUNT_LINKS,
         _ if is_of_typed_answers(body) => TYPED_ANSWERS,
         _ if is_of_sections(body) => SECTIONS,
         _ if has_cells_or_extra_time(body) => CELLS_AND_EXTRA_TIME,

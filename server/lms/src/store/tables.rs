@@ -225,6 +225,8 @@ tables! {
     Gates = 212: [Id("gate_id")] => GateRecord,
     /// Sign-ins through ssh gates.
     TokensByGate = 213: [Id("gate_id"), Id("connection_id"), Secret("token_id")] => Raw(Nothing),
+    /// The ids of accounts whose links wait for the person with this username at the provider.
+    PendingLinks = 220: [Digest("provider_and_username")] => Raw(Text),
     /// By what identity providers call their owners.
     UsersByIdentity = 195: [Digest("provider_and_subject")] => Raw(Text),
 }

@@ -207,6 +207,7 @@ impl Fake {
                 v1::PlanOutageExtensionResponse::default()
             }))),
             Read::Accounts => Message::Accounts(Ok(if busy { accounts() } else { Vec::new() })),
+            Read::Links => Message::Links(Ok(if busy { links() } else { Vec::new() })),
             Read::JoinCodes(_) => Message::JoinCodes(Ok(if busy { join_codes() } else { Vec::new() })),
             Read::Terms => Message::Terms(Ok(if busy { terms() } else { Vec::new() })),
             Read::TeamSets(_) => Message::TeamSets(Ok(if busy { team_sets() } else { Vec::new() })),
@@ -400,6 +401,8 @@ fn made(change: &Change) -> Made {
         Change::ExtendForOutage(_) => Made::ExtendForOutage(v1::ExtendForOutageResponse { moved: dates::plan().moved }),
         Change::CreateUser(_) => Made::CreateUser(v1::CreateUserResponse { user: accounts().pop() }),
         Change::UpdateUser(_) => Made::UpdateUser(v1::UpdateUserResponse { user: accounts().pop() }),
+        Change::LinkAccount(_) => Made::LinkAccount(v1::LinkAccountResponse { link: links().pop() }),
+        Change::UnlinkAccount(_) => Made::UnlinkAccount(v1::UnlinkAccountResponse::default()),
         Change::EraseUser(_) => {
             let pseudonym = v1::User { username: "erased-7kqm".into(), ..Default::default() };
             Made::EraseUser(v1::EraseUserResponse { user: Some(pseudonym) })
@@ -408,6 +411,18 @@ fn made(change: &Change) -> Made {
             Made::ImportUsers(v1::ImportUsersResponse { created: 1, unchanged: 0, rows: Vec::new() })
         }
     }
+}
+
+fn links() -> Vec<v1::AccountLink> {
+    let link = |account: &str, username: &str, state: v1::LinkState| v1::AccountLink {
+        person: Some(v1::PersonRef { user_id: format!("id-{account}"), username: account.into(), name: String::new() }),
+        provider: "ldap".into(),
+        subject: format!("uuid-{username}"),
+        username: username.into(),
+        state: state.into(),
+        by_admin: false,
+    };
+    vec![link("ada", "a.lovelace", v1::LinkState::Active), link("blaise", "otto", v1::LinkState::Blocked)]
 }
 
 fn shared_answer(effect: &shared::Effect, busy: bool) -> shared::Message {

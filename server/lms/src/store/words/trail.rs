@@ -2,6 +2,9 @@
 
 phrases! {
     from_provider(provider): "from {provider}";
+    first_provider_sign_in(provider): "first sign-in through {provider}";
+    provider_replaced_password(provider): "a sign-in through {provider} replaced the password";
+    became_administrator(): "the account became an administrator's";
     on_time(): "on time";
     late_by(hours): "late by {hours hour}";
     late_by_with_days(hours, days): "late by {hours hour}, {days late day}";

@@ -78,7 +78,19 @@ refusals! {
     nobody_added_you(user) NotFound: "your institution knows you, but `{user}` has no account here yet",
         "ask your instructor or an administrator to add you";
     account_of_another(user) WrongState: "the account `{user}` belongs to another person at your institution",
-        "ask an administrator to compare its SIS id with yours";
-    username_is_not_enough(user) WrongState: "an administrator's account such as `{user}` is found by SIS id alone",
-        "sign in with the password of this account, and enter your SIS id there";
+        "if it is yours, ask an administrator to link it to you with `account link`";
+    username_is_not_enough(user) WrongState: "`{user}` has special rights, so a matching username is not enough",
+        "ask an administrator to link the account to you with `account link`";
+    id_and_username_disagree(username) WrongState:
+        "your institution's id for you and your username `{username}` don't match the same account",
+        "ask an administrator to link your account with `account link`";
+    link_was_removed(user) WrongState: "an administrator has unlinked you from the account `{user}`",
+        "if it is yours, ask them to link it again";
+    link_needs_one_name() InvalidArgument: "a link needs either a username or a subject",
+        "give the person's username at the provider";
+    linked_elsewhere(name, user) DuplicateName: "`{name}` is already linked to the account `{user}`",
+        "unlink that account first";
+    service_account_not_linked(user) InvalidArgument: "`{user}` belongs to a tutor or a runner, so it can't be linked";
+    not_linked(user) NotFound: "`{user}` has no such link", "`account show` lists its links";
+    sign_out_needs_one_target() InvalidArgument: "name either one account or the old links";
 }

@@ -1,0 +1,123 @@
+//! Reads the links between accounts and people at identity providers.
+//!
+//! An account has at most one link for each provider. A link with a subject is indexed in `UsersByIdentity`. A link that waits for
+//! its subject is indexed in `PendingLinks`, if the person's username at the provider is known.
+
+use lectern_proto::internal::v1::{Identity, UserRecord};
+use lectern_proto::v1::{AccountLink, LinkState, PersonRef};
+
+use crate::records::account;
+use crate::store::refusal::Result;
+use crate::store::tables::Table;
+use crate::store::{Store, limits, validate};
+
+/// Returns the table and key of a link's index row, if it has one.
+pub(crate) fn index_row(link: &Identity) -> Option<(Table, Vec<u8>)> {
+    if !link.subject.is_empty() {
+        return Some((Table::UsersByIdentity, key(&link.provider, &link.subject)));
+    }
+    (!link.username.is_empty()).then(|| (Table::PendingLinks, key(&link.provider, &link.username)))
+}
+
+fn key(provider: &str, name: &str) -> Vec<u8> {
+    let mut hasher = blake3::Hasher::new();
+    // The length prefix keeps ("ab", "c") and ("a", "bc") apart.
+    hasher.update(&(provider.len() as u64).to_be_bytes()).update(provider.as_bytes()).update(name.as_bytes());
+    hasher.finalize().as_bytes().to_vec()
+}
+
+/// Returns the account that is linked to a subject.
+pub(crate) fn by_subject(store: &dyn Store, provider: &str, subject: &str) -> Result<Option<UserRecord>> {
+    by_index(store, Table::UsersByIdentity, &key(provider, subject))
+}
+
+/// Returns the account whose link waits for the person with this username at the provider.
+pub(crate) fn by_pending_username(store: &dyn Store, provider: &str, username: &str) -> Result<Option<UserRecord>> {
+    by_index(store, Table::PendingLinks, &key(provider, username))
+}
+
+fn by_index(store: &dyn Store, table: Table, key: &[u8]) -> Result<Option<UserRecord>> {
+    store.get(table, key)?.map(|user_id| account::existing(store, &String::from_utf8_lossy(&user_id))).transpose()
+}
+
+/// Normalises a username at a provider. Returns an empty string if it is too long or has control characters.
+///
+/// Only ASCII letters are folded: Unicode folding would turn the Kelvin sign into another person's `k`.
+pub(crate) fn provider_username(text: &str) -> String {
+    let text = text.trim();
+    let is_valid = text.len() <= limits::NAME_BYTES && !text.chars().any(validate::is_unwanted);
+    if is_valid { text.to_ascii_lowercase() } else { String::new() }
+}
+
+/// Returns an account's link to a provider.
+pub(crate) fn find<'a>(record: &'a UserRecord, provider: &str) -> Option<&'a Identity> {
+    record.identities.iter().find(|link| link.provider == provider)
+}
+
+/// Returns true if somebody has signed in through the link.
+pub(crate) fn was_used(link: &Identity) -> bool {
+    link.valid_until_ms > 0
+}
+
+/// Returns true if the account has an owner: it was activated, or an administrator has linked it.
+pub(crate) fn is_in_use(record: &UserRecord) -> bool {
+    record.ever_activated || !record.identities.is_empty()
+}
+
+/// Returns true if `blocked` names the person with this subject and username.
+pub(crate) fn blocks(blocked: &Identity, provider: &str, subject: &str, username: &str) -> bool {
+    let is_same = if blocked.subject.is_empty() { blocked.username == username } else { blocked.subject == subject };
+    blocked.provider == provider && is_same
+}
+
+/// Removes the blocks of the person who is now linked to a provider.
+pub(crate) fn lift_blocks(record: &mut UserRecord, provider: &str) {
+    let Some(link) = find(record, provider).cloned() else { return };
+    let same = |a: &str, b: &str| !a.is_empty() && a == b;
+    record.blocked_identities.retain(|blocked| {
+        blocked.provider != provider
+            || !(same(&blocked.subject, &link.subject) || same(&blocked.username, &link.username))
+    });
+}
+
+/// Returns true if release 0.2.0 linked the account, and somebody who knew its password may still be signed in.
+pub(crate) fn has_old(record: &UserRecord) -> bool {
+    record.identities.iter().any(|link| is_old(record, link))
+}
+
+fn is_old(record: &UserRecord, link: &Identity) -> bool {
+    link.linked_at_ms == 0 && !link.secured && record.password_version > 0
+}
+
+/// Describes a link for the audit trail, such as `ldap zoe`.
+pub(crate) fn describe(link: &Identity) -> String {
+    let name = if link.username.is_empty() { &link.subject } else { &link.username };
+    format!("{} {name}", link.provider).trim_end().to_owned()
+}
+
+/// Returns an account's links, the blocked ones last.
+pub(crate) fn list(record: &UserRecord) -> Vec<AccountLink> {
+    let current = record.identities.iter().map(|link| to_proto(record, link));
+    let blocked = |link| AccountLink { state: LinkState::Blocked.into(), ..to_proto(record, link) };
+    current.chain(record.blocked_identities.iter().map(blocked)).collect()
+}
+
+/// Converts a current link of `record`.
+pub(crate) fn to_proto(record: &UserRecord, link: &Identity) -> AccountLink {
+    let state = if is_old(record, link) {
+        LinkState::Old
+    } else if link.subject.is_empty() || !was_used(link) {
+        LinkState::Pending
+    } else {
+        LinkState::Active
+    };
+    let user = record.user.clone().unwrap_or_default();
+    AccountLink {
+        person: Some(PersonRef { user_id: user.user_id, username: user.username, name: user.name }),
+        provider: link.provider.clone(),
+        subject: link.subject.clone(),
+        username: link.username.clone(),
+        state: state.into(),
+        by_admin: link.by_admin,
+    }
+}

@@ -1,0 +1,121 @@
+//! Finds the account of a person who signs in through a provider for the first time.
+//!
+//! A pending link decides first, then the SIS id, then the username. E-mail addresses never count, because people choose them.
+//! If the evidence conflicts, the sign-in is refused and an administrator links the account.
+
+use lectern_proto::internal::v1::{SignInWithClaims, UserRecord};
+use lectern_proto::v1::User;
+
+use crate::records::{account, link};
+use crate::store::Store;
+use crate::store::refusal::{Result, refuse};
+use crate::store::words::because;
+
+/// Returns the account to link, or `None` if the person has no account.
+pub(super) fn find(store: &dyn Store, claims: &SignInWithClaims) -> Result<Option<UserRecord>> {
+    let username = link::provider_username(&claims.username);
+    if let Some(record) = link::by_pending_username(store, &claims.provider, &username)? {
+        // A relinked username may have been given to somebody else since its last sign-in.
+        let is_relinked = link::find(&record, &claims.provider).is_some_and(link::was_used);
+        if !is_relinked || !(ids_conflict(&user(&record), claims) || is_blocked(&record, claims)) {
+            return Ok(Some(record));
+        }
+    }
+    let Some(record) = by_id_or_username(store, claims, &username)? else { return Ok(None) };
+    let is_taken = link::find(&record, &claims.provider)
+        .is_some_and(|link| !link.subject.is_empty() || !(link.username.is_empty() || link.username == username));
+    if is_taken {
+        return refuse(because::account_of_another(&user(&record).username));
+    }
+    Ok(Some(record))
+}
+
+fn by_id_or_username(store: &dyn Store, claims: &SignInWithClaims, username: &str) -> Result<Option<UserRecord>> {
+    let by_id = account::by_sis_id(store, &claims.sis_user_id)?.filter(|record| !is_blocked(record, claims));
+    let by_name = if username.is_ascii() { account::by_username(store, username)? } else { None };
+    if let Some(record) = by_id {
+        let has_namesake = by_name.is_some_and(|other| other.user != record.user && !is_blocked(&other, claims));
+        let needs_username = link::is_in_use(&record) || is_privileged(&user(&record)) || has_namesake;
+        if needs_username && !username_agrees(&record, username) && !is_relinked_by_id(&record, &claims.provider) {
+            return refuse(because::id_and_username_disagree(&username));
+        }
+        return Ok(Some(record));
+    }
+    let Some(record) = by_name else { return Ok(None) };
+    if is_blocked(&record, claims) {
+        return refuse(because::link_was_removed(&username));
+    }
+    require_username_suffices(&user(&record), claims)?;
+    if !username_agrees(&record, username) {
+        return refuse(because::account_of_another(&username));
+    }
+    Ok(Some(record))
+}
+
+/// Like [`find`], with the rules below feature level 10: a matching SIS id always wins.
+pub(super) fn find_at_level_9(store: &dyn Store, claims: &SignInWithClaims) -> Result<Option<UserRecord>> {
+    let by_id = if claims.sis_user_id.is_empty() { None } else { account::by_sis_id(store, &claims.sis_user_id)? };
+    let record = if let Some(record) = by_id {
+        record
+    } else {
+        let Some(record) = account::by_username(store, &claims.username)? else { return Ok(None) };
+        require_username_suffices(&user(&record), claims)?;
+        record
+    };
+    if link::find(&record, &claims.provider).is_some() {
+        return refuse(because::account_of_another(&user(&record).username));
+    }
+    Ok(Some(record))
+}
+
+/// Refuses a link from release 0.2.0 if neither the person's SIS id nor their username fits the account any more.
+pub(super) fn check_old_link(record: &UserRecord, claims: &SignInWithClaims) -> Result<()> {
+    let is_unchecked =
+        link::find(record, &claims.provider).is_some_and(|link| link.linked_at_ms == 0 && link.username.is_empty());
+    let (user, username) = (user(record), link::provider_username(&claims.username));
+    if is_unchecked && ids_conflict(&user, claims) && user.username != username {
+        return refuse(because::id_and_username_disagree(&username));
+    }
+    Ok(())
+}
+
+fn require_username_suffices(user: &User, claims: &SignInWithClaims) -> Result<()> {
+    if !claims.sis_user_id.is_empty() && !user.sis_user_id.is_empty() {
+        return refuse(because::account_of_another(&user.username));
+    }
+    if is_privileged(user) {
+        return refuse(because::username_is_not_enough(&user.username));
+    }
+    Ok(())
+}
+
+/// Compares with the usernames of the account's links, or with its own if no link has one. A second provider therefore cannot
+/// let a second person in.
+fn username_agrees(record: &UserRecord, username: &str) -> bool {
+    let mut linked = record.identities.iter().map(|link| &link.username).filter(|name| !name.is_empty()).peekable();
+    if linked.peek().is_none() { user(record).username == username } else { linked.any(|name| name == username) }
+}
+
+/// Returns true if an administrator relinked a link that has no username. Its SIS id is then all that identifies the owner.
+fn is_relinked_by_id(record: &UserRecord, provider: &str) -> bool {
+    link::find(record, provider)
+        .is_some_and(|link| link.subject.is_empty() && link.username.is_empty() && !link.by_admin)
+}
+
+fn is_blocked(record: &UserRecord, claims: &SignInWithClaims) -> bool {
+    let username = link::provider_username(&claims.username);
+    record.blocked_identities.iter().any(|blocked| link::blocks(blocked, &claims.provider, &claims.subject, &username))
+}
+
+fn ids_conflict(user: &User, claims: &SignInWithClaims) -> bool {
+    !claims.sis_user_id.is_empty() && !user.sis_user_id.is_empty() && claims.sis_user_id != user.sis_user_id
+}
+
+fn is_privileged(user: &User) -> bool {
+    let rights = user.rights.unwrap_or_default();
+    rights.admin || rights.operator || rights.tutor || rights.runner
+}
+
+fn user(record: &UserRecord) -> User {
+    record.user.clone().unwrap_or_default()
+}

@@ -1,0 +1,497 @@
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{ActivateAccount, Advance, IssueToken, SetCodes, SignInWithClaims, UserCode};
+use lectern_proto::v1::{AccountRights, EnrollmentType, LinkState, SignInResponse, User};
+
+use super::*;
+use crate::requests::{mail, ssh_keys};
+use crate::store::keys::{NO_ID, key1};
+use crate::store::tables::Table;
+use crate::store::{Store, encode, levels};
+use crate::testing::{World, token};
+
+type Outcome<T> = std::result::Result<T, String>;
+
+const DAY_MS: i64 = 24 * 60 * 60 * 1000;
+const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPmS5+fRlSpabjp17G0poCFQobnOAsfFfZSW9hrCAR0+";
+const ADMIN: AccountRights =
+    AccountRights { admin: true, course_creator: false, operator: false, tutor: false, runner: false };
+
+/// The administrator root, the instructor ines, and alma (SIS id 4711), whom the roster of ines has invited.
+struct Campus {
+    world: World,
+}
+
+impl Campus {
+    fn new() -> Self {
+        let mut world = World::new();
+        world.person("root", ADMIN);
+        let (ines, course) = (world.person("ines", AccountRights::default()), world.course("cs101"));
+        world.enroll(&course, &ines, EnrollmentType::Instructor);
+        let mut campus = Self { world };
+        campus.create("alma", "4711");
+        let mut alma = campus.record("alma");
+        alma.made_by_course_id.clone_from(&course);
+        let alma_id = campus.user("alma").user_id;
+        campus.world.put(Table::Users, key1(&alma_id), encode(&alma));
+        campus.world.enroll(&course, &alma_id, EnrollmentType::Student);
+        campus
+    }
+
+    fn admin<R: prost::Message + Default>(&mut self, body: Body) -> Outcome<R> {
+        self.world.run("root", body)
+    }
+
+    fn create(&mut self, username: &str, sis_id: &str) {
+        let (username, name, sis_user_id) = (username.into(), username.into(), sis_id.into());
+        let request = v1::CreateUserRequest { username, name, sis_user_id, ..Default::default() };
+        self.admin::<()>(Body::CreateUser(request)).unwrap();
+    }
+
+    fn update(&mut self, user: &str, request: v1::UpdateUserRequest) {
+        self.admin::<()>(Body::UpdateUser(v1::UpdateUserRequest { user: user.into(), ..request })).unwrap();
+    }
+
+    fn record(&self, username: &str) -> UserRecord {
+        account::existing(&self.world.store, username).unwrap()
+    }
+
+    fn user(&self, username: &str) -> User {
+        self.record(username).user.unwrap()
+    }
+
+    fn issue_code(&mut self, issuer: &str, username: &str) -> Outcome<()> {
+        let codes = vec![UserCode { user_id: self.user(username).user_id, code_hash: vec![7; 32] }];
+        let course = if issuer == "ines" { "cs101" } else { "" }.into();
+        self.world.run(issuer, Body::SetCodes(SetCodes { codes, course, lifetime_ms: DAY_MS, only_missing: false }))
+    }
+
+    /// Sets a password with the open code. The new sign-in is called `session`.
+    fn use_code(&mut self, username: &str, session: &str) -> Outcome<()> {
+        let request = ActivateAccount {
+            user_id: self.user(username).user_id,
+            code_hash: vec![7; 32],
+            password_hash: "$argon2id$".into(),
+            new_token_id: token(session),
+            token_name: session.into(),
+            token_lifetime_ms: DAY_MS,
+        };
+        self.world.run("", Body::ActivateAccount(request))
+    }
+
+    /// Activates an account as `holder`, who also creates the token `script` and adds an ssh key.
+    fn take_over(&mut self, username: &str) {
+        self.issue_code("root", username).unwrap();
+        self.use_code(username, "holder").unwrap();
+        self.add_token_and_key("holder");
+    }
+
+    fn add_token_and_key(&mut self, session: &str) {
+        let issue = IssueToken {
+            new_token_id: token("script"),
+            name: "script".into(),
+            lifetime_ms: DAY_MS,
+            ..Default::default()
+        };
+        self.world.run::<()>(session, Body::IssueToken(issue)).unwrap();
+        let key = v1::AddSshKeyRequest { public_key: KEY.into(), name: String::new() };
+        self.world.run::<()>(session, Body::AddSshKey(key)).unwrap();
+    }
+
+    fn works(&self, session: &str) -> bool {
+        self.world.ask(session, |_| Ok(())).is_ok()
+    }
+
+    /// Returns whether `session`, the token `script` and the ssh key work.
+    fn access(&self, session: &str) -> [bool; 3] {
+        let fingerprint = ssh_keys::parse(KEY).unwrap().fingerprint();
+        [self.works(session), self.works("script"), ssh_keys::find(&self.world.store, &fingerprint).unwrap().is_some()]
+    }
+
+    /// Signs in as `session`, and returns the account's username.
+    fn sign_in_as(&mut self, session: &str, claims: SignInWithClaims) -> Outcome<String> {
+        let body = Body::SignInWithClaims(SignInWithClaims { new_token_id: token(session), ..claims });
+        self.world.run::<SignInResponse>("", body).map(|response| response.user.unwrap().username)
+    }
+
+    fn sign_in(&mut self, claims: SignInWithClaims) -> Outcome<String> {
+        self.sign_in_as(&format!("session {}", self.world.index), claims)
+    }
+
+    fn assert_refused(&mut self, claims: SignInWithClaims) {
+        assert_eq!(self.sign_in(claims), Err("WRONG_STATE".into()));
+    }
+
+    /// Signs in as release 0.2.0 did, then upgrades the cluster.
+    fn sign_in_at_level_9(&mut self, session: &str, claims: SignInWithClaims) -> String {
+        self.world.at_level(9);
+        let username = self.sign_in_as(session, claims).unwrap();
+        self.world.raise_to(levels::ACCOUNT_LINKS);
+        username
+    }
+
+    fn link(&mut self, user: &str, subject: &str, username: &str) -> Outcome<()> {
+        let (user, subject, username) = (user.into(), subject.into(), username.into());
+        let request =
+            v1::LinkAccountRequest { user, provider: "ldap".into(), subject, username, reason: String::new() };
+        self.admin(Body::LinkAccount(request))
+    }
+
+    fn unlink(&mut self, user: &str) -> Outcome<()> {
+        self.admin(Body::UnlinkAccount(v1::UnlinkAccountRequest { user: user.into(), ..Default::default() }))
+    }
+
+    fn relink(&mut self, from: &str, to: &str) -> u32 {
+        let request = v1::LinkProviderRequest { provider: to.into(), from_provider: from.into(), ..Default::default() };
+        self.admin::<v1::LinkProviderResponse>(Body::LinkProvider(request)).unwrap().accounts
+    }
+
+    fn states(&self) -> Vec<LinkState> {
+        let listed = self.world.ask("root", |view| list_links(view, &v1::ListLinksRequest::default()));
+        listed.unwrap().links.iter().map(v1::AccountLink::state).collect()
+    }
+
+    /// Returns the values before and after in the audit entries of an action.
+    fn audit(&self, action: &str) -> Vec<String> {
+        let rows = self.world.store.records(tables::Audit, &key1(NO_ID), None, Order::Ascending, usize::MAX).unwrap();
+        let entries = rows.into_iter().map(|(_, entry)| audit::written(entry)).filter(|entry| entry.action == action);
+        entries.map(|entry| format!("{}>{}", entry.before, entry.after)).collect()
+    }
+}
+
+fn person(username: &str, sis_id: &str) -> SignInWithClaims {
+    SignInWithClaims {
+        provider: "ldap".into(),
+        subject: format!("uuid-{username}"),
+        sis_user_id: sis_id.into(),
+        username: username.into(),
+        email: format!("{username}@uni.example"),
+        token_lifetime_ms: DAY_MS,
+        ..SignInWithClaims::default()
+    }
+}
+
+fn with_new_subject(claims: SignInWithClaims) -> SignInWithClaims {
+    SignInWithClaims { subject: format!("new-{}", claims.subject), ..claims }
+}
+
+fn at_issuer(claims: SignInWithClaims) -> SignInWithClaims {
+    SignInWithClaims { provider: "https://login.example.edu".into(), ..claims }
+}
+
+fn promote() -> v1::UpdateUserRequest {
+    v1::UpdateUserRequest { rights: Some(ADMIN), ..Default::default() }
+}
+
+#[test]
+fn first_sign_in_ends_earlier_access() {
+    let mut campus = Campus::new();
+    campus.take_over("alma");
+    campus.issue_code("root", "alma").unwrap();
+    campus.sign_in_as("owner", person("alma", "4711")).unwrap();
+    assert_eq!(campus.access("holder"), [false; 3]);
+    assert_eq!(campus.use_code("alma", "again"), Err("BAD_CREDENTIALS".into()));
+    assert_eq!(campus.issue_code("ines", "alma"), Err("WRONG_ROLE".into()));
+
+    // Later sign-ins leave the owner's other devices alone.
+    campus.add_token_and_key("owner");
+    campus.sign_in(person("alma", "4711")).unwrap();
+    assert_eq!(campus.access("owner"), [true; 3]);
+    assert_eq!(campus.audit("account.sign-out").len(), 1);
+}
+
+#[test]
+fn first_sign_in_resets_mail() {
+    let mut campus = Campus::new();
+    campus.update("alma", v1::UpdateUserRequest { email: Some("ines@example.org".into()), ..Default::default() });
+    campus.take_over("alma");
+    let off = v1::SetMailSettingsRequest { kinds: Vec::new(), off: true };
+    campus.world.run::<()>("holder", Body::SetMailSettings(off)).unwrap();
+    campus.sign_in_as("owner", person("alma", "")).unwrap();
+    let response = campus.world.ask("owner", |view| mail::get_mail_settings(view, &v1::GetMailSettingsRequest {}));
+    let settings = response.unwrap().settings.unwrap();
+    assert_eq!((&*settings.address, settings.off.len()), ("alma@uni.example", 0));
+}
+
+#[test]
+fn replaced_password_ends_its_sign_ins() {
+    let mut campus = Campus::new();
+    campus.sign_in(person("alma", "")).unwrap();
+    campus.take_over("alma");
+    campus.sign_in(person("alma", "")).unwrap();
+    assert_eq!(campus.access("holder"), [false; 3]);
+}
+
+/// The last administrator with a password normally keeps it, but the earlier holder knows this one.
+#[test]
+fn promoted_admin_loses_password() {
+    let mut campus = Campus::new();
+    campus.create("nora", "7001");
+    campus.take_over("nora");
+    campus.update("nora", promote());
+    campus.sign_in(person("nora", "7001")).unwrap();
+    assert!(campus.record("nora").password_hash.is_empty());
+    assert_eq!(campus.access("holder"), [false; 3]);
+}
+
+#[test]
+fn id_alone_links_no_account_in_use() {
+    let mut campus = Campus::new();
+    campus.take_over("alma");
+    for username in ["otto", "", "\u{212a}alma"] {
+        campus.assert_refused(SignInWithClaims { create_unknown: true, ..person(username, "4711") });
+    }
+    assert_eq!(campus.access("holder"), [true; 3]);
+    assert_eq!(campus.sign_in(person("Alma", "4711")).unwrap(), "alma");
+}
+
+#[test]
+fn id_and_username_of_two_accounts_are_refused() {
+    let mut campus = Campus::new();
+    campus.create("otto", "");
+    campus.assert_refused(person("otto", "4711"));
+}
+
+#[test]
+fn lookalike_username_matches_nobody() {
+    let mut campus = Campus::new();
+    campus.create("kim", "");
+    assert_eq!(campus.sign_in(person("\u{212a}im", "")), Err("NOT_FOUND".into()));
+}
+
+#[test]
+fn second_provider_admits_no_second_person() {
+    let mut campus = Campus::new();
+    campus.sign_in(person("otto", "4711")).unwrap();
+    campus.assert_refused(at_issuer(person("alma", "")));
+    assert_eq!(campus.sign_in(at_issuer(person("otto", "4711"))).unwrap(), "alma");
+}
+
+#[test]
+fn unlink_locks_out_the_wrong_person() {
+    let mut campus = Campus::new();
+    let otto = SignInWithClaims { groups: vec!["staff".into()], ..person("otto", "4711") };
+    assert_eq!(campus.sign_in_as("otto", otto.clone()).unwrap(), "alma");
+    campus.add_token_and_key("otto");
+    campus.unlink("alma").unwrap();
+    assert_eq!(campus.access("otto"), [false; 3]);
+    let alma = campus.user("alma");
+    assert_eq!((&*alma.email, alma.rights), ("", Some(AccountRights::default())));
+    assert_eq!(campus.audit("account.unlink"), ["ldap otto>"]);
+    assert_eq!(campus.issue_code("ines", "alma"), Err("WRONG_ROLE".into()));
+    assert_eq!(campus.unlink("alma"), Err("NOT_FOUND".into()));
+
+    assert_eq!(campus.sign_in(otto.clone()), Err("NOT_FOUND".into()));
+    campus.create("otto", "");
+    assert_eq!(campus.sign_in(otto).unwrap(), "otto");
+    assert_eq!(campus.sign_in(person("alma", "")).unwrap(), "alma");
+}
+
+#[test]
+fn only_an_admin_lifts_a_block() {
+    let mut campus = Campus::new();
+    campus.create("bob", "");
+    let bob = SignInWithClaims { create_unknown: true, ..person("bob", "99") };
+    campus.sign_in(bob.clone()).unwrap();
+    campus.unlink("bob").unwrap();
+    assert_eq!((campus.states(), &*campus.user("bob").sis_user_id), (vec![LinkState::Blocked], ""));
+    campus.assert_refused(bob.clone());
+    campus.relink("ldap", "ldap");
+    campus.assert_refused(with_new_subject(bob.clone()));
+    campus.link("bob", "", "bob").unwrap();
+    assert_eq!(campus.sign_in(bob).unwrap(), "bob");
+    assert_eq!(campus.states(), [LinkState::Active]);
+}
+
+#[test]
+fn admin_link_completes_at_sign_in() {
+    for (subject, username) in [("uuid-a.smith", ""), ("", " A.Smith ")] {
+        let mut campus = Campus::new();
+        campus.take_over("alma");
+        campus.link("alma", subject, username).unwrap();
+        assert_eq!((campus.states(), campus.access("holder")), (vec![LinkState::Pending], [true; 3]));
+        campus.assert_refused(person("alma", "4711"));
+        assert_eq!(campus.sign_in(person("a.smith", "other id")).unwrap(), "alma");
+        assert_eq!((campus.states(), campus.access("holder")), (vec![LinkState::Active], [false; 3]));
+        campus.assert_refused(with_new_subject(person("a.smith", "4711")));
+    }
+}
+
+#[test]
+fn admin_link_ends_instructor_codes() {
+    let mut campus = Campus::new();
+    campus.issue_code("ines", "alma").unwrap();
+    campus.link("alma", "", "a.smith").unwrap();
+    assert_eq!(campus.use_code("alma", "holder"), Err("BAD_CREDENTIALS".into()));
+    assert_eq!(campus.issue_code("ines", "alma"), Err("WRONG_ROLE".into()));
+}
+
+#[test]
+fn admin_link_replaces_the_wrong_person() {
+    let mut campus = Campus::new();
+    campus.sign_in_as("otto", person("otto", "4711")).unwrap();
+    campus.link("alma", "", "alma").unwrap();
+    assert!(!campus.works("otto"));
+    assert_eq!(campus.sign_in(person("otto", "4711")), Err("NOT_FOUND".into()));
+    assert_eq!(campus.sign_in(person("alma", "4712")).unwrap(), "alma");
+}
+
+#[test]
+fn bad_links_are_refused() {
+    let mut campus = Campus::new();
+    campus.world.person("bot", AccountRights { runner: true, ..AccountRights::default() });
+    campus.sign_in(person("alma", "")).unwrap();
+    campus.link("root", "", "ada").unwrap();
+    for (user, subject, username, reason) in [
+        ("ines", "", "", "INVALID_ARGUMENT"),
+        ("ines", "a", "b", "INVALID_ARGUMENT"),
+        ("ines", "", "a\nb", "INVALID_ARGUMENT"),
+        ("bot", "", "bot", "INVALID_ARGUMENT"),
+        ("nobody", "", "a", "NOT_FOUND"),
+        ("ines", "uuid-alma", "", "DUPLICATE_NAME"),
+        ("ines", "", "Ada", "DUPLICATE_NAME"),
+    ] {
+        assert_eq!(campus.link(user, subject, username), Err(reason.into()), "{user} {subject} {username}");
+    }
+}
+
+#[test]
+fn commands_need_an_admin_and_level_10() {
+    let mut campus = Campus::new();
+    for body in [
+        Body::LinkAccount(v1::LinkAccountRequest::default()),
+        Body::UnlinkAccount(v1::UnlinkAccountRequest::default()),
+        Body::LinkProvider(v1::LinkProviderRequest::default()),
+        Body::UnlinkProvider(v1::UnlinkProviderRequest::default()),
+        Body::SignOutAccounts(v1::SignOutAccountsRequest::default()),
+    ] {
+        assert_eq!(levels::needed(&body), 10);
+        assert_eq!(campus.world.run::<()>("ines", body), Err("WRONG_ROLE".into()));
+    }
+    let listed = campus.world.ask("ines", |view| list_links(view, &v1::ListLinksRequest::default()));
+    assert_eq!(listed, Err("WRONG_ROLE".into()));
+}
+
+#[test]
+fn relink_accepts_new_subjects() {
+    let mut campus = Campus::new();
+    campus.sign_in_as("laptop", person("a.smith", "4711")).unwrap();
+    campus.assert_refused(with_new_subject(person("a.smith", "4711")));
+    assert_eq!(campus.relink("", "ldap"), 1);
+    assert!(campus.works("laptop"));
+    campus.assert_refused(with_new_subject(person("otto", "4711")));
+    // The username now belongs to somebody with another id.
+    assert_eq!(campus.sign_in(with_new_subject(person("a.smith", "9"))), Err("NOT_FOUND".into()));
+    assert_eq!(campus.sign_in(with_new_subject(person("a.smith", "4711"))).unwrap(), "alma");
+    campus.assert_refused(person("a.smith", "4711"));
+}
+
+#[test]
+fn relink_moves_old_links_to_a_new_issuer() {
+    let mut campus = Campus::new();
+    campus.sign_in_at_level_9("laptop", person("a.smith", "4711"));
+    let moved = at_issuer(person("a.smith", "4711"));
+    campus.assert_refused(moved.clone());
+    assert_eq!(campus.relink("ldap", &moved.provider), 1);
+    assert_eq!(campus.sign_in(moved).unwrap(), "alma");
+    assert_eq!(campus.states(), [LinkState::Active]);
+}
+
+#[test]
+fn unlink_provider_works_in_batches() {
+    let mut campus = Campus::new();
+    campus.link("root", "", "ada").unwrap();
+    campus.sign_in_as("ada", person("ada", "")).unwrap();
+    for number in 0..BATCH {
+        let claims = SignInWithClaims { create_unknown: true, ..person(&format!("u{number}"), "") };
+        campus.sign_in_as(&format!("u{number}"), claims).unwrap();
+    }
+    let (mut counts, mut page_token) = (Vec::new(), String::new());
+    while counts.is_empty() || !page_token.is_empty() {
+        let request = v1::UnlinkProviderRequest { provider: "ldap".into(), reason: String::new(), page_token };
+        let response: v1::UnlinkProviderResponse = campus.world.run("ada", Body::UnlinkProvider(request)).unwrap();
+        counts.push(response.accounts);
+        page_token = response.next_page_token;
+    }
+    assert_eq!(counts, [498, 3]);
+    assert_eq!(["ada", "ines", "u0", "u499"].map(|session| campus.works(session)), [true, true, false, false]);
+    assert_eq!(campus.sign_in(person("u0", "")).unwrap(), "u0");
+}
+
+/// Release 0.2.0 left the earlier holder signed in. Each of these events ends that.
+#[test]
+fn old_links_are_secured() {
+    let events: [fn(&mut Campus); 3] = [
+        |campus| drop(campus.sign_in(person("alma", "4711")).unwrap()),
+        |campus| campus.update("alma", promote()),
+        |campus| {
+            let request = v1::SignOutAccountsRequest { old_links: true, ..Default::default() };
+            assert_eq!(
+                campus.admin::<v1::SignOutAccountsResponse>(Body::SignOutAccounts(request)).unwrap().accounts,
+                1
+            );
+        },
+    ];
+    for event in events {
+        let mut campus = Campus::new();
+        campus.take_over("alma");
+        campus.sign_in_at_level_9("owner", person("alma", "4711"));
+        assert_eq!((campus.states(), campus.access("holder")), (vec![LinkState::Old], [true; 3]));
+        event(&mut campus);
+        assert_eq!((campus.states(), campus.access("holder")), (vec![LinkState::Active], [false; 3]));
+    }
+}
+
+/// Nobody else can have held an account that never had a password.
+#[test]
+fn upgrade_keeps_passwordless_accounts_signed_in() {
+    let mut campus = Campus::new();
+    campus.sign_in_at_level_9("owner", person("a.smith", "4711"));
+    campus.add_token_and_key("owner");
+    campus.sign_in(person("a.smith", "4711")).unwrap();
+    assert_eq!(campus.access("owner"), [true; 3]);
+}
+
+#[test]
+fn old_link_fails_after_id_is_corrected() {
+    let mut campus = Campus::new();
+    campus.take_over("alma");
+    assert_eq!(campus.sign_in_at_level_9("otto", person("otto", "4711")), "alma");
+    campus.update("alma", v1::UpdateUserRequest { sis_user_id: Some("4712".into()), ..Default::default() });
+    campus.assert_refused(person("otto", "4711"));
+}
+
+/// Release 0.2.0 did not record that an address came from the link.
+#[test]
+fn owner_replaces_address_of_wrong_old_link() {
+    let mut campus = Campus::new();
+    campus.sign_in_at_level_9("otto", person("otto", "4711"));
+    campus.unlink("alma").unwrap();
+    campus.sign_in(person("alma", "")).unwrap();
+    assert_eq!(campus.user("alma").email, "alma@uni.example");
+}
+
+#[test]
+fn level_9_stores_no_new_fields() {
+    let mut campus = Campus::new();
+    campus.take_over("alma");
+    campus.world.at_level(9);
+    campus.sign_in(person("alma", "4711")).unwrap();
+    campus.update("alma", promote());
+    let record = campus.record("alma");
+    let (provider, subject, valid_until_ms) = ("ldap".into(), "uuid-alma".into(), campus.world.now_ms + DAY_MS);
+    assert_eq!(record.identities, [Identity { provider, subject, valid_until_ms, ..Identity::default() }]);
+    assert_eq!((record.was_promoted, campus.audit("account.link")), (false, vec![">ldap".to_owned()]));
+}
+
+#[test]
+fn erasure_removes_links_and_their_names() {
+    let mut campus = Campus::new();
+    campus.sign_in(person("otto", "4711")).unwrap();
+    campus.link("alma", "", "a.smith").unwrap();
+    let erase = v1::EraseUserRequest { user: "alma".into(), reason: "asked for it".into(), with_work: false };
+    campus.admin::<()>(Body::EraseUser(erase)).unwrap();
+    campus.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    assert!(campus.states().is_empty());
+    assert!(campus.world.store.range(Table::PendingLinks, &[], None, Order::Ascending, 1).unwrap().is_empty());
+    assert_eq!(campus.audit("account.link"), [">", ">"]);
+}
