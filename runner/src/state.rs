@@ -7,6 +7,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _, lchown, symlink};
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::LazyLock;
 
 use lectern_cli::{Error, Result};
 use rustix::fs::FileType;
@@ -17,6 +18,9 @@ use crate::process::FIRST_USER;
 
 /// The largest folder that is copied.
 const MOST_BYTES: u64 = 2 << 30;
+
+/// When this process first opened a folder, in Unix milliseconds.
+static STARTED_MS: LazyLock<u64> = LazyLock::new(|| Ulid::generate().timestamp_ms());
 
 /// The runner's folder.
 #[derive(Clone, Debug)]
@@ -33,6 +37,7 @@ pub struct Scratch(PathBuf);
 impl State {
     /// Opens the folder, and makes it if it is new. Deletes what runs have left behind whose program was killed.
     pub fn open(folder: &Path) -> Result<Self> {
+        LazyLock::force(&STARTED_MS);
         let folder = std::path::absolute(folder).map_err(|error| Error::io(folder, error))?;
         let trouble = |error| Error::io(&folder, error);
         fs::create_dir_all(folder.join("runs")).map_err(trouble)?;
@@ -56,11 +61,12 @@ impl State {
         }
         for left in fs::read_dir(folder.join("runs")).map_err(trouble)?.flatten() {
             let name = left.file_name();
-            let process = name.to_str().and_then(|name| name.split_once('-')).map_or("none", |(process, _)| process);
-            if !Path::new("/proc").join(process).exists() {
+            if is_abandoned(&name.to_string_lossy()) {
                 drop(Scratch(left.path()));
             }
         }
+        // Release 0.2.0 cached students' work here.
+        remove(&folder.join("downloads")).map_err(trouble)?;
         Ok(Self { folder, owner })
     }
 
@@ -161,6 +167,14 @@ impl State {
     }
 }
 
+/// Returns true if the process that created the run folder `PID-ULID` has ended.
+fn is_abandoned(name: &str) -> bool {
+    let Some((process, id)) = name.split_once('-') else { return true };
+    // In a container, a restarted runner has the same process id again.
+    let is_from_earlier = || Ulid::from_string(id).is_ok_and(|id| id.timestamp_ms() < *STARTED_MS);
+    !Path::new("/proc").join(process).exists() || (process == std::process::id().to_string() && is_from_earlier())
+}
+
 /// Deletes a file, a link or a folder, if it is there. Nothing may run in the folder.
 pub fn remove(path: &Path) -> io::Result<()> {
     match fs::symlink_metadata(path) {
@@ -214,6 +228,18 @@ mod tests {
         assert_eq!(fs::read_to_string(to.join("sub/a")).unwrap(), "new");
         state.copy(&from, &to, true, &[]).unwrap();
         assert_eq!(fs::read_to_string(to.join("sub/a")).unwrap(), "newer");
+    }
+
+    #[test]
+    fn restart_deletes_left_work() {
+        let home = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().unwrap();
+        let same_process_id = home.path().join(format!("runs/{}-{}", std::process::id(), Ulid::nil()));
+        let old_cache = home.path().join("downloads");
+        fs::create_dir_all(&same_process_id).unwrap();
+        fs::create_dir_all(&old_cache).unwrap();
+        let running = State::open(home.path()).unwrap().scratch().unwrap();
+        State::open(home.path()).unwrap();
+        assert!(running.path().exists() && !same_process_id.exists() && !old_cache.exists());
     }
 
     #[test]

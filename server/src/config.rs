@@ -167,7 +167,7 @@ pub struct Limits {
     pub upload_mib_per_second: u64,
     /// Days within which everything on the disk is read and checked once; 0 for never.
     pub scrub_days: f64,
-    /// … at most with these MiB a second.
+    /// … at most with these MiB a second. A purge copies chunks at the same speed.
     pub scrub_mib_per_second: u64,
     /// MiB of the disk that files leave free, for the log and for what is small; 0 for none.
     pub disk_reserve_mib: u64,

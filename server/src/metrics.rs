@@ -72,6 +72,9 @@ pub const METRICS: &[Metric] = &[
         "lectern_backup_finished_seconds",
         "When the newest confirmed backup of this node was made, Unix seconds",
     ),
+    Metric::counter("lectern_cache_hits_total", "Reads that found a block in RocksDB's cache, by block").labelled(),
+    Metric::counter("lectern_cache_misses_total", "Reads that loaded a block from a file, by block").labelled(),
+    Metric::gauge("lectern_purge_pending", "1 while this node has not finished purging deleted data from its files"),
     Metric::counter("lectern_damaged_reads_total", "Reads of this node's state that found damage"),
     Metric::counter("lectern_scrub_bytes_total", "Bytes of this node's disk read to find damage"),
     Metric::gauge(

@@ -554,4 +554,7 @@ fn a_student_takes_everything_along_that_is_known_of_them_and_nothing_of_others(
     let dir = class.cluster.path("own-after-leaving");
     class.student.run(&["own-data", text(&dir)]).ok();
     assert_eq!(read(&dir.join("cs101/hw1/attempt-1/essay.txt")), "my essay");
+    let records = read(&dir.join("cs101/records.json"));
+    assert!(records.contains("\"enrollment\"") && !records.contains("words of bob"), "{records}");
+    assert!(records.contains("cs101/hw1/attempt-1/essay.txt"), "{records}");
 }

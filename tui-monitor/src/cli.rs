@@ -254,6 +254,15 @@ pub enum Command {
         #[arg(long)]
         yes: bool,
     },
+    /// Remove deleted data from the files of all nodes now.
+    ///
+    /// Nodes do this by themselves at the next full hour after an erasure or a deletion. The command waits for every
+    /// node, and fails if one does not answer. That node purges its files when it is back.
+    Purge {
+        /// Fail if the nodes are not done after this time. They continue anyway.
+        #[arg(long, value_name = "TIME", default_value = "1h", value_parser = duration)]
+        within: Duration,
+    },
     /// Create a one-time code for an administrator who can't sign in.
     ///
     /// The code is shown once. The administrator sets a new password with `lectern-instructor activate USERNAME`. This

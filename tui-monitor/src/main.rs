@@ -11,6 +11,7 @@ mod members;
 mod model;
 mod node_command;
 mod orders;
+mod purge;
 mod screens;
 mod status;
 #[cfg(test)]

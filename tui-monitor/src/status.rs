@@ -9,7 +9,7 @@ use lectern_tui_kit::guide;
 
 use crate::cli::{Cli, Command, MembersCommand, WaitArg};
 use crate::node_command::NodeCommand;
-use crate::{admin_code, members, orders, screens, time, tokens};
+use crate::{admin_code, members, orders, purge, screens, time, tokens};
 
 /// Between two looks for a leader.
 const POLL: Duration = Duration::from_millis(50);
@@ -30,6 +30,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Remove { order, wait } => orders::run(NodeCommand::Remove, &order, &wait, &session).await,
         Command::TransferLeader { node, yes } => orders::transfer(node, yes, &session).await,
         Command::CorrectTime { false_since, yes } => time::correct(false_since, yes, &session).await,
+        Command::Purge { within } => purge::run(within, &session).await,
         Command::AdminCode { username, new } => admin_code::make(username, new, &session).await,
         Command::Guide(command) => guide::run::<Cli>(&command, screens::SCOPES),
     }

@@ -240,6 +240,7 @@ impl Member {
             "log_sync_p50_us": status.log_sync_p50_us, "log_sync_p99_us": status.log_sync_p99_us,
             "log_bytes": status.log_bytes, "state_bytes": status.state_bytes,
             "scrub": status.scrub.as_ref().map(scrub_json),
+            "purge": status.purge.as_ref().map(purge_json),
             "snapshots": status.snapshots.iter().map(snapshot_json).collect::<Vec<_>>(),
         });
         if let (false, Some(fields)) = (self.reachable, value.as_object_mut()) {
@@ -248,6 +249,12 @@ impl Member {
         }
         value
     }
+}
+
+/// Returns the JSON of a disk purge.
+fn purge_json(purge: &v1::PurgeStatus) -> Value {
+    let step = Some(&purge.step).filter(|step| !step.is_empty());
+    json!({"purged_index": purge.purged_index, "finished_at": crate::json::time(purge.finished_at_ms), "step": step})
 }
 
 /// Returns the JSON of a disk check.

@@ -59,6 +59,7 @@ pages! {
     ListAccessesResponse.accesses: Access;
     ListAttemptsResponse.attempts: Submission;
     ListChecksResponse.checks: Check;
+    ListOwnRecordsResponse.records: OwnRecord;
 }
 
 /// Reads a whole list. `request` makes the request for the page with a token.

@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use tantivy::directory::MmapDirectory;
-use tantivy::indexer::IndexWriterOptions;
+use tantivy::index::SegmentMeta;
+use tantivy::indexer::{IndexWriterOptions, NoMergePolicy};
 use tantivy::schema::Schema;
 use tantivy::{IndexReader, IndexWriter, ReloadPolicy, Searcher, TantivyError};
 
@@ -89,6 +90,26 @@ impl Files {
     pub fn rest(&self) -> Result<(), SearchError> {
         let mut held = self.writer.lock().unwrap_or_else(PoisonError::into_inner);
         Ok(held.take().map_or(Ok(()), IndexWriter::wait_merging_threads)?)
+    }
+
+    /// Rewrites the segments that hold deleted documents, and deletes their files.
+    pub fn purge(&self) -> Result<(), SearchError> {
+        let mut held = self.writer.lock().unwrap_or_else(PoisonError::into_inner);
+        held.take().map_or(Ok(()), IndexWriter::wait_merging_threads)?;
+        let mut writer = open_writer(&self.index)?;
+        writer.set_merge_policy(Box::new(NoMergePolicy));
+        // The library keeps the files of a segment while its metadata is in use.
+        let segments = self.index.searchable_segment_metas()?.into_iter();
+        let ids: Vec<_> = segments.filter(SegmentMeta::has_deletes).map(|segment| segment.id()).collect();
+        for id in ids {
+            writer.merge(&[id]).wait()?;
+        }
+        self.reader.reload()?;
+        writer.wait_merging_threads()?;
+        // The first writer's threads may have referred to the old segments until they ended.
+        let writer = open_writer(&self.index)?;
+        writer.garbage_collect_files().wait()?;
+        Ok(writer.wait_merging_threads()?)
     }
 
     /// The position that the last [`Files::change`] led to, also before the process was started again.

@@ -48,6 +48,11 @@ impl Index {
         self.files.change(position, |writer| changes.iter().try_for_each(|change| self.write(writer, change)))
     }
 
+    /// Removes deleted and replaced texts from the index's files.
+    pub fn purge(&self) -> Result<(), SearchError> {
+        self.files.purge()
+    }
+
     fn write(&self, writer: &IndexWriter, change: &Change) -> Result<(), SearchError> {
         let id = match change {
             Change::Put(material) => &material.id,

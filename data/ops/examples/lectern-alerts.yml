@@ -57,6 +57,14 @@ groups:
           summary: "{{ $labels.instance }} gave leadership away because of its disk"
           description: "Its disk is slow or nearly full. Other nodes lead meanwhile."
 
+      - alert: LecternPurgeOverdue
+        expr: lectern_purge_pending == 1
+        for: 12h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} still has deleted data in its files"
+          description: "`lectern-monitor status --json` shows the step that its purge waits at."
+
       - alert: LecternBackupOverdue
         # Over two days, so that it also counts while the node that makes the backups is down.
         expr: time() - max by (job) (max_over_time(lectern_backup_finished_seconds[2d])) > 2 * 86400

@@ -154,6 +154,7 @@ methods! {
     MembershipService, TransferLeader, TransferLeaderRequest, TransferLeaderResponse, Repeatable;
     MembershipService, ListMembershipEvents, ListMembershipEventsRequest, ListMembershipEventsResponse, Read;
     MembershipService, CorrectTime, CorrectTimeRequest, CorrectTimeResponse, Repeatable;
+    MembershipService, PurgeDisks, PurgeDisksRequest, PurgeDisksResponse, Repeatable;
     BulkGradeService, ChangeGrades, ChangeGradesRequest, ChangeGradesResponse, Keyed;
     BulkGradeService, ListGradeChanges, ListGradeChangesRequest, ListGradeChangesResponse, Read;
     BulkGradeService, GetFinalGrades, GetFinalGradesRequest, GetFinalGradesResponse, Read;
@@ -191,6 +192,7 @@ methods! {
     RetentionService, GetRetention, GetRetentionRequest, GetRetentionResponse, Read;
     RetentionService, SetRetention, SetRetentionRequest, SetRetentionResponse, Keyed;
     RetentionService, PreviewDeletion, PreviewDeletionRequest, PreviewDeletionResponse, Read;
+    RetentionService, ListOwnRecords, ListOwnRecordsRequest, ListOwnRecordsResponse, Read;
     RubricService, SetRubric, SetRubricRequest, SetRubricResponse, Keyed;
     RubricService, GetRubric, GetRubricRequest, GetRubricResponse, Read;
     RubricService, SetMarks, SetMarksRequest, SetMarksResponse, Keyed;

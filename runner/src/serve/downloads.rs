@@ -1,4 +1,5 @@
-//! Files of the cluster on this machine, by digest. Those that nobody has used for a day are deleted.
+//! Downloads of the cluster's files. Tests are cached by digest until they are unused for a day. Students' work is never
+//! cached, so that it leaves this machine when its check ends.
 
 use std::fs::{self, File};
 use std::io;
@@ -9,7 +10,7 @@ use std::time::{Duration, Instant, SystemTime};
 use lectern_cli::{Error, Result};
 use lectern_client::{Client, download, private_file, to_hex, v1};
 
-/// The time that an unused file stays. Students' work is not kept for longer.
+/// The time that an unused file stays.
 const KEPT: Duration = Duration::from_hours(24);
 
 /// Between two looks for such files.
@@ -31,14 +32,7 @@ impl Downloads {
         self.clean();
         let path = self.0.join(to_hex(&file.digest));
         if !touch(&path) {
-            let got = download(client, &file.file_id, &path, true, &|_| {}).await?;
-            if got.digest != file.digest {
-                // The name would promise another content.
-                let _ = fs::remove_file(&path);
-                return Err(Error::DigestMismatch {
-                    message: format!("{} is another file than the leased one", file.name),
-                });
-            }
+            fetch(client, file, &path).await?;
         }
         Ok(path)
     }
@@ -61,6 +55,17 @@ impl Downloads {
             let _ = fs::remove_file(file.path());
         }
     }
+}
+
+/// Downloads a file to `path`, without the cache.
+pub async fn fetch(client: &Client, file: &v1::FileRef, path: &Path) -> Result<()> {
+    let got = download(client, &file.file_id, path, true, &|_| {}).await?;
+    if got.digest != file.digest {
+        // The name would promise another content.
+        let _ = fs::remove_file(path);
+        return Err(Error::DigestMismatch { message: format!("{} is another file than the leased one", file.name) });
+    }
+    Ok(())
 }
 
 /// Marks a file as used now. Returns whether it is there.

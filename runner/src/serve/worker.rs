@@ -10,7 +10,7 @@ use lectern_client::{Client, now_ms, v1};
 use lectern_runner::{Bundle, Environment, LONGEST, Limits, Outcome, Reached, Runner, Scratch, Work};
 use tokio::sync::OnceCell;
 
-use super::downloads::Downloads;
+use super::downloads::{self, Downloads};
 use super::report;
 
 /// Tests that stay unpacked.
@@ -94,7 +94,7 @@ fn not_fetched(error: Error) -> Verdict {
 impl Worker {
     /// Makes a worker for a runner.
     pub fn new(client: Client, runner: Runner) -> Result<Self, Error> {
-        let downloads = Downloads::open(runner.state().path("downloads"))?;
+        let downloads = Downloads::open(runner.state().path("test-files"))?;
         Ok(Self { client, runner: Arc::new(runner), downloads, known: Mutex::default() })
     }
 
@@ -157,7 +157,7 @@ impl Worker {
             [zip] if packed::is_one(&zip.name) => {
                 (None, Some(self.downloads.get(&self.client, zip).await.map_err(not_fetched)?))
             }
-            files => (Some(self.folder(files).await?), None),
+            files => (Some(self.folder(files, None).await?), None),
         };
         let is_approved = checker.settings.as_ref().is_some_and(|settings| settings.setup_approved);
         let runner = Arc::clone(&self.runner);
@@ -180,23 +180,27 @@ impl Worker {
 
     /// Puts a submission into a folder. A text is a file, as Gradescope would have it.
     async fn work(&self, lease: &v1::CheckLease) -> Result<Scratch, Verdict> {
-        let folder = self.folder(&lease.files).await?;
+        let uncached = self.runner.state().scratch().map_err(trouble)?;
+        let folder = self.folder(&lease.files, Some(&uncached.path().join("download"))).await?;
         if !lease.text.is_empty() && !folder.path().join(TEXT).exists() {
             self.runner.state().write(&folder.path().join(TEXT), lease.text.as_bytes(), false).map_err(trouble)?;
         }
         Ok(folder)
     }
 
-    /// Downloads files into a folder, under their own names.
-    async fn folder(&self, files: &[v1::FileRef]) -> Result<Scratch, Verdict> {
+    /// Downloads files into a folder, under their own names. They pass through `temporary`, or else through the cache.
+    async fn folder(&self, files: &[v1::FileRef], temporary: Option<&Path>) -> Result<Scratch, Verdict> {
         let state = self.runner.state();
         let folder = state.scratch().map_err(trouble)?;
         for file in files {
             let Some(name) = within(&file.name) else {
                 return Err(Verdict::Broken(format!("`{}` is no path within a folder", file.name)));
             };
-            let content =
-                std::fs::read(self.downloads.get(&self.client, file).await.map_err(not_fetched)?).map_err(trouble)?;
+            let downloaded = match temporary {
+                Some(path) => downloads::fetch(&self.client, file, path).await.map(|()| path.to_owned()),
+                None => self.downloads.get(&self.client, file).await,
+            };
+            let content = std::fs::read(downloaded.map_err(not_fetched)?).map_err(trouble)?;
             let path = folder.path().join(name);
             if let Some(above) = path.parent() {
                 state.folder(above).map_err(trouble)?;

@@ -158,7 +158,7 @@ fn run(context: &Context, command: &Command, body: &Body, store: &mut Overlay<'_
         }
         Err(error @ Failure::Store(_)) => return Err(error),
     };
-    idempotency::record(store, context, &actor, command, &outcome, recorded)?;
+    idempotency::record(store, context, &actor, command, &outcome, recorded, &events)?;
     Ok((outcome, events))
 }
 
@@ -177,6 +177,7 @@ fn find_actor(context: &Context, command: &Command, body: &Body, store: &Overlay
         Body::SetReceiptKey(_) if command.token_id.is_empty() => Ok(Actor::System),
         Body::SetAdminCode(it) => Ok(Actor::Operator(it.operator.clone())),
         Body::CorrectTime(it) => Ok(Actor::Operator(it.operator.clone())),
+        Body::PurgeDisks(it) => Ok(Actor::Operator(it.operator.clone())),
         Body::ActivateAccount(_)
         | Body::SignInWithClaims(_)
         | Body::SignInWithSshKey(_)
@@ -325,6 +326,7 @@ fn handle(tx: &mut Tx<'_, '_>, body: &Body) -> Result<Encoded> {
         Body::AddGate(it) => call!(gates::add_gate, tx, it),
         Body::RemoveGate(it) => call!(gates::remove_gate, tx, it),
         Body::EndGateConnection(it) => call!(gates::end_connection, tx, it),
+        Body::PurgeDisks(it) => call!(crate::requests::retention::purge_disks, tx, it),
         Body::SetRetention(it) => call!(crate::requests::retention::set_retention, tx, it),
         Body::SignInWithClaims(it) => call!(crate::requests::identities::sign_in_with_claims, tx, it),
     }

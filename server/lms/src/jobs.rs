@@ -76,6 +76,9 @@ fn run(tx: &mut Tx<'_, '_>, time_ms: i64, entry: ScheduleRecord) -> Result<usize
         Some(What::CheckWalk(entry)) => walk::go_on(tx, &entry),
         Some(What::Retention(entry)) => Ok(crate::rules::retention::run(tx, &entry)?),
         Some(What::Deletion(entry)) => crate::rules::deletion::go_on(tx, &entry),
+        Some(What::Redaction(entry)) => Ok(crate::rules::deletion::answers::run(tx, entry)?),
+        Some(What::Cleanup(entry)) => Ok(crate::rules::deletion::cleanup::run(tx, &entry)?),
+        Some(What::DiskPurge(_)) => Ok(crate::rules::disk_purge::run(tx).map(|()| 1)?),
         None => Ok(0),
     }
 }

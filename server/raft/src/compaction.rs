@@ -26,6 +26,14 @@ pub(crate) struct Bounds {
     pub(crate) snapshot: Option<u64>,
 }
 
+impl Bounds {
+    /// Returns `through` if the log still has that entry and can safely drop it.
+    pub(crate) fn requested_cut(self, term_index: &TermIndex, through: u64) -> Option<u64> {
+        let bound = self.snapshot.map_or(self.safe, |snapshot| snapshot.min(self.safe));
+        (term_index.truncated().0 < through && through <= bound).then_some(through)
+    }
+}
+
 impl Policy {
     /// The last entry to give up at `now`.
     pub(crate) fn cut(self, term_index: &TermIndex, bounds: Bounds, now: u64) -> Option<u64> {
@@ -115,6 +123,15 @@ mod tests {
         assert_eq!(cut(policy, &term_index(50), 10), None);
         let old = Policy { age_ms: 1_000, ..LOOSE };
         assert_eq!(old.cut(&term_index(50), Bounds { safe: 15, snapshot: None }, 1_000_000), Some(15));
+    }
+
+    #[test]
+    fn requested_cut_respects_bounds() {
+        let cut = |safe, snapshot, through| Bounds { safe, snapshot }.requested_cut(&term_index(50), through);
+        assert_eq!(cut(40, None, 40), Some(40));
+        assert_eq!(cut(39, None, 40), None, "not applied yet");
+        assert_eq!(cut(60, Some(39), 40), None, "a follower needs it after its snapshot");
+        assert_eq!(cut(60, None, 10), None, "already removed");
     }
 
     #[test]

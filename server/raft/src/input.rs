@@ -118,6 +118,12 @@ pub enum Input {
         /// The new first index minus one.
         through: u64,
     },
+    /// Remove the entries up to this index from the log, even if the retention policy would keep them. This happens once
+    /// they are applied and durable, and no snapshot transfer needs them.
+    CompactThrough {
+        /// The last entry to remove.
+        index: u64,
+    },
     /// Hand leadership to this peer, or to the most caught-up voter.
     Transfer {
         /// The wanted leader.

@@ -336,7 +336,8 @@ impl<D: Disk> Replica<D> {
         let durable = self.raw.raft.raft_log.persisted;
         let log = self.raw.mut_store();
         let bounds = Bounds { safe: self.applied.min(durable), snapshot: log.snapshots.get_mut().floor() };
-        if let Some(through) = self.config.retention().cut(&log.term_index, bounds, self.now) {
+        let requested = bounds.requested_cut(&log.term_index, self.compact_through);
+        if let Some(through) = self.config.retention().cut(&log.term_index, bounds, self.now).max(requested) {
             let batch = log.compact(through);
             self.compacting = true;
             self.effects.push(Effect::Compact { through, batch });

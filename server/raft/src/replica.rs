@@ -56,6 +56,8 @@ pub struct Replica<D: Disk> {
     pub(crate) state_hashes: StateHashes,
     pub(crate) peers: Peers,
     pub(crate) compacting: bool,
+    /// The highest index of an [`Input::CompactThrough`].
+    pub(crate) compact_through: u64,
     pub(crate) installing: Option<Installing>,
     /// The last entry the state machine has applied.
     pub(crate) applied: u64,
@@ -129,6 +131,7 @@ impl<D: Disk> Replica<D> {
             state_hashes: StateHashes::default(),
             peers: Peers::new(remembered),
             compacting: false,
+            compact_through: 0,
             installing: None,
             applied: applied.index,
             handed: applied.index,
@@ -217,6 +220,7 @@ impl<D: Disk> Replica<D> {
                 assert!(through <= self.raw.store().term_index.truncated().0, "only what was asked for is compacted");
                 self.compacting = false;
             }
+            Input::CompactThrough { index } => self.compact_through = self.compact_through.max(index),
             Input::Transfer { to } => self.transfer(to),
             Input::StateHash { node, index, hash } => self.state_hash(node, index, hash),
             Input::PeerApplied { peer, index } => self.peers.came_to(peer, index, self.now, &mut self.writes.notes),

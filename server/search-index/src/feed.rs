@@ -130,7 +130,12 @@ impl<S: State> Feeder<'_, S> {
     async fn follow(&self) -> Result<End, Trouble> {
         // Before the comparison: what happens during it comes twice, which does no harm.
         let mut news = self.state.follow();
+        let purge = self.finder.purges_requested.load(Ordering::SeqCst);
         let compared = self.compare_all(&mut news).await?;
+        if !self.finder.is_purged(purge) {
+            self.index(Catalogue::purge).await?;
+            self.finder.purges_done.store(purge, Ordering::SeqCst);
+        }
         self.finder.complete.store(true, Ordering::Relaxed);
         let Some(left_out) = compared else { return Ok(End::Missed) };
         // A moment, and no time without news: there is always news where people work.
@@ -139,6 +144,7 @@ impl<S: State> Feeder<'_, S> {
         loop {
             let first = tokio::select! {
                 first = news.next() => first,
+                () = self.finder.purge_requested.notified() => return Ok(End::Missed),
                 () = until(revisit) => return Ok(End::Missed),
                 () = until(rest) => {
                     self.index(Catalogue::rest).await?;

@@ -15,7 +15,7 @@ mod tests;
 
 use std::cell::Cell;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -145,6 +145,11 @@ pub struct Finder {
     complete: AtomicBool,
     /// A search failed.
     doubted: Notify,
+    /// The tickets of the latest requested purge and the latest finished one.
+    purges_requested: AtomicU64,
+    purges_done: AtomicU64,
+    /// Wakes the feed for a purge.
+    purge_requested: Notify,
 }
 
 impl Finder {
@@ -173,6 +178,19 @@ impl Finder {
     /// Returns whether everything that the state held when the index was opened was read.
     pub fn is_complete(&self) -> bool {
         self.complete.load(Ordering::Relaxed)
+    }
+
+    /// Asks the index to catch up with the state, and to remove deleted texts from its files. Returns a ticket for
+    /// [`Finder::is_purged`].
+    pub fn request_purge(&self) -> u64 {
+        let ticket = self.purges_requested.fetch_add(1, Ordering::SeqCst) + 1;
+        self.purge_requested.notify_one();
+        ticket
+    }
+
+    /// Returns true once the purge with this ticket has finished.
+    pub fn is_purged(&self, ticket: u64) -> bool {
+        self.purges_done.load(Ordering::SeqCst) >= ticket
     }
 
     fn open(&self) -> Option<Arc<Catalogue>> {

@@ -172,7 +172,8 @@ Paths are relative to its folder.
     scrub_days         how many days to take for checking all data on the disk;
                        0 to turn the check off [7]
     scrub_mib_per_second
-                       the highest speed of the check, in MiB per second [8]
+                       the highest speed of the check, and of copying files to
+                       purge deleted data, in MiB per second [8]
     disk_reserve_mib   space that files must leave free on the disk, in MiB; 0
                        for none. With less, this node hands over leadership. If
                        too few nodes have more, the cluster accepts no files

@@ -196,7 +196,7 @@ impl Mailer {
             Ok(()) => String::new(),
             Err(Trouble::Server(problem)) => return Err(Stopped::Server(problem)),
             Err(Trouble::Later(problem)) if tries + 1 < TRIES => {
-                tracing::warn!(user = letter.user.username, problem, "a mail is tried again later");
+                tracing::warn!(user = letter.user.user_id, problem, "a mail is tried again later");
                 if self.waiting.len() >= WAITING {
                     self.waiting.clear();
                     self.resting.clear();
@@ -207,7 +207,7 @@ impl Mailer {
                 return Ok(Some(next));
             }
             Err(Trouble::Later(problem) | Trouble::Refused(problem)) => {
-                tracing::warn!(user = letter.user.username, problem, "the mail server refuses an address");
+                tracing::warn!(user = letter.user.user_id, problem, "the mail server refuses an address");
                 self.refused = None;
                 problem
             }

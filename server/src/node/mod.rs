@@ -19,6 +19,7 @@
 //!   publishes events.
 //! * The *snapshot worker* makes checkpoints; streams send and stage them.
 //! * The *fetcher* reads old entries for followers that fell behind; the *flusher* syncs the state before old entries go.
+//! * The *purger* removes deleted data from all files.
 //!
 //! Invariants:
 //! * A reply to a proposal comes from apply, after its batch is written: never from the log.
@@ -40,6 +41,7 @@ mod members;
 mod membership;
 mod node_status;
 mod pending;
+mod purger;
 mod raft_thread;
 mod readers;
 mod room;
@@ -51,13 +53,14 @@ mod stats;
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use lectern_lms::Store;
 use lectern_proto::internal::v1::{Command, Outcome, command::Body};
 use lectern_proto::v1::{ClusterTime, GetStatusResponse};
 use lectern_raft::{Input, Refused, RequestId};
+use lectern_search_index::Finder;
 use prost::Message;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 
@@ -130,6 +133,10 @@ pub(crate) struct Shared {
     leading: watch::Sender<u64>,
     /// A problem with mail, for operators; empty if there is none.
     mail_notice: Mutex<String>,
+    /// Why the last purge failed; empty if it didn't.
+    purge_notice: Mutex<String>,
+    /// The search index, if this node has one. Set when the services start.
+    finder: OnceLock<Option<Arc<Finder>>>,
     /// No proposals are taken any more.
     stopping: AtomicBool,
     /// The threads end.
@@ -461,6 +468,15 @@ impl Node {
         *self.shared.mail_notice.lock().unwrap_or_else(PoisonError::into_inner) = notice;
     }
 
+    fn set_purge_notice(&self, notice: String) {
+        *self.shared.purge_notice.lock().unwrap_or_else(PoisonError::into_inner) = notice;
+    }
+
+    /// Sets the search index that purges include. Later calls are ignored.
+    pub(crate) fn set_finder(&self, finder: Option<Arc<Finder>>) {
+        self.shared.finder.get_or_init(|| finder);
+    }
+
     /// This node's own view of the cluster; needs no quorum.
     pub fn status(&self) -> GetStatusResponse {
         let shared = &self.shared;
@@ -470,7 +486,8 @@ impl Node {
         };
         let mail = shared.mail_notice.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let tls = shared.tls.as_ref().and_then(Tls::notice);
-        let notices = [shared.time_notice(), shared.clock.notice(), tls, damage, Some(mail)];
+        let purge = shared.purge_notice.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let notices = [shared.time_notice(), shared.clock.notice(), tls, damage, Some(mail), Some(purge)];
         let time = ClusterTime { unconfirmed: !shared.is_time_confirmed(), ahead_ms: shared.time_ahead_ms() };
         shared.board.status(self.now_ms(), time, notices.into_iter().flatten())
     }

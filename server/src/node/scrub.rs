@@ -17,7 +17,7 @@ use crate::{fatal, wall_clock};
 const PIECE_BYTES: usize = 256 << 10;
 /// After so many bytes a new copy is made: one holds files that the database does not need any more.
 const COPY_BYTES: usize = 1 << 30;
-/// The name of the copy; what a crash leaves of it is swept with the checkpoints.
+/// The prefix of a copy's name; what a crash leaves of it is swept with the checkpoints.
 const COPY: &str = "scrub";
 /// The interval between two looks at whether a scrub is due and whether the node stops.
 const PAUSE: Duration = Duration::from_millis(500);
@@ -104,10 +104,11 @@ impl Scrubber {
                 }
             }
         }
-        let at = self.data.snapshot(COPY);
-        let log = || self.log.scrub_copy(&at);
+        // Each copy has a new name, so that a purge can wait for the end of one.
+        let at = || self.data.snapshot(&format!("{COPY}-{}", ulid::Ulid::generate()));
+        let log = || self.log.scrub_copy(&at());
         // The state in use at each copy, so that one that was replaced is not held.
-        let state = || self.shared.state.current().scrub_copy(&at);
+        let state = || self.shared.state.current().scrub_copy(&at());
         if self.scrub_tables(&mut status, &LOG_COLUMNS, log)?.is_err()
             || self.scrub_tables(&mut status, &STATE_COLUMNS, state)?.is_err()
         {

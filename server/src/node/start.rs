@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::mpsc::channel;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use std::{fs, io};
@@ -25,6 +25,7 @@ use super::flusher::Flusher;
 use super::inbox::Gathering;
 use super::leader_contact::LeaderContact;
 use super::log_writer::LogWriter;
+use super::purger::Purger;
 use super::raft_thread::RaftThread;
 use super::scrub::Scrubber;
 use super::snapshots::SnapshotWorker;
@@ -248,6 +249,8 @@ fn share(config: &Config, opened: &Opened, tls: Option<Tls>) -> io::Result<Arc<S
         leader_contact: LeaderContact::new(),
         leading: watch::Sender::new(0),
         mail_notice: Mutex::default(),
+        purge_notice: Mutex::default(),
+        finder: OnceLock::new(),
         stopping: AtomicBool::new(false),
         stopped: AtomicBool::new(false),
         command_room: Arc::new(Semaphore::new(COMMAND_BYTES_IN_FLIGHT)),
@@ -304,6 +307,13 @@ fn spawn_threads(
         interval_ms: days_ms(config.limits.scrub_days),
         throttle: Throttle::new(config.limits.scrub_mib_per_second),
     };
+    let purger = Purger {
+        node: Node { shared: shared.clone() },
+        hub: hub.clone(),
+        data: opened.data.clone(),
+        log: opened.log.clone(),
+        throttle: Throttle::new(config.limits.scrub_mib_per_second),
+    };
     let started = Instant::now();
     let (replica, first) = open_replica(config, opened)?;
     let raft = RaftThread {
@@ -336,6 +346,7 @@ fn spawn_threads(
         thread("apply", move || applier.run(&apply_incoming))?,
         thread("snapshots", move || worker.run(&snapshot_incoming))?,
         thread("scrub", move || scrubber.run())?,
+        thread("purge", move || purger.run())?,
     ])
 }
 
@@ -393,6 +404,7 @@ async fn measure_sizes(node: Node, data: Arc<DataDir>, log: LogDb) {
                 log.reclaim(free);
             }
             state.tend_blob_files(little);
+            state.caches().export_metrics();
             (Sizes::of(&log, &state), last_backup_ms(data.root()))
         });
         let Ok((sizes, last_backup_ms)) = measuring.await else { return };

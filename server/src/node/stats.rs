@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use lectern_proto::v1::{LeadershipChange, NodeStatus, ScrubStatus, SnapshotTransfer};
+use lectern_proto::v1::{LeadershipChange, NodeStatus, PurgeStatus, ScrubStatus, SnapshotTransfer};
 
 use super::room::Room;
 use crate::store::{LogDb, StateDb};
@@ -32,6 +32,7 @@ pub(crate) struct Stats {
     transfers: Mutex<BTreeMap<u64, Arc<Transfer>>>,
     next_transfer: AtomicU64,
     scrub: Mutex<ScrubStatus>,
+    purge: Mutex<Option<PurgeStatus>>,
 }
 
 /// The memory and disk space that a node uses, in bytes.
@@ -107,6 +108,11 @@ impl Stats {
         *lock(&self.room)
     }
 
+    /// Records the progress of a purge.
+    pub(crate) fn set_purge(&self, status: PurgeStatus) {
+        *lock(&self.purge) = Some(status);
+    }
+
     /// Records the progress of a scrub.
     pub(crate) fn scrub_is(&self, status: ScrubStatus) {
         *lock(&self.scrub) = status;
@@ -155,6 +161,7 @@ impl Stats {
         status.disk_total_bytes = room.total;
         status.disk_reserve_bytes = room.reserve;
         status.scrub = Some(*lock(&self.scrub));
+        status.purge.clone_from(&lock(&self.purge));
         status.snapshots = lock(&self.transfers).values().map(|transfer| transfer.now()).collect();
     }
 }

@@ -222,6 +222,12 @@ impl Hub {
         }
     }
 
+    /// Deletes an unfinished snapshot, unless it is being received.
+    pub(crate) fn drop_partial_snapshot(&self) -> std::io::Result<()> {
+        let Ok(_turn) = self.staging.try_lock() else { return Ok(()) };
+        self.data.delete_partial()
+    }
+
     /// The replica judged a hello.
     pub(crate) fn judged(&self, connection: u64, judgement: Judgement) {
         if let Some(waiting) = self.awaited().remove(&connection) {

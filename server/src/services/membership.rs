@@ -7,9 +7,9 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::{
     CorrectTimeRequest, CorrectTimeResponse, CreateJoinTokenRequest, CreateJoinTokenResponse, DrainNodeRequest,
     DrainNodeResponse, JoinRequest, JoinResponse, JoinToken, ListJoinTokensRequest, ListJoinTokensResponse,
-    ListMembershipEventsRequest, ListMembershipEventsResponse, MemberAddress, MembershipEvent, RemoveNodeRequest,
-    RemoveNodeResponse, RestoreNodeRequest, RestoreNodeResponse, RevokeJoinTokenRequest, RevokeJoinTokenResponse,
-    TransferLeaderRequest, TransferLeaderResponse,
+    ListMembershipEventsRequest, ListMembershipEventsResponse, MemberAddress, MembershipEvent, PurgeDisksRequest,
+    PurgeDisksResponse, RemoveNodeRequest, RemoveNodeResponse, RestoreNodeRequest, RestoreNodeResponse,
+    RevokeJoinTokenRequest, RevokeJoinTokenResponse, TransferLeaderRequest, TransferLeaderResponse,
 };
 use lectern_raft::NodeId;
 use lectern_raft::membership::{DesiredState, Request as Ask};
@@ -20,6 +20,7 @@ use tonic::{Code, Request, Response, Status};
 
 use super::Api;
 use super::errors::{self, reasons};
+use super::metadata::Caller;
 use super::operator::Operator;
 use crate::config::is_address;
 use crate::join_token::JoinTokenText;
@@ -388,6 +389,14 @@ impl MembershipService for Api {
             never_runs_back(&mut events);
             events.reverse();
             Ok(ListMembershipEventsResponse { events })
+        })
+        .await
+    }
+
+    async fn purge_disks(&self, request: Request<PurgeDisksRequest>) -> Result<Response<PurgeDisksResponse>, Status> {
+        self.for_operator(request, async |operator, _| {
+            let body = internal::command::Body::PurgeDisks(internal::PurgeDisks { operator: operator.name });
+            self.propose_secret(&Caller::with_token(Vec::new()), body).await
         })
         .await
     }

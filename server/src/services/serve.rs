@@ -113,6 +113,7 @@ pub async fn serve(
     let mut stopped = stopping.clone();
     let connections = incoming(listener, Listener::Clients, options.connections, node.tls().cloned());
     let finder = options.search.is_some().then(Arc::default);
+    node.set_finder(finder.clone());
     let api =
         Api::new(node, options.scratch_dir, options.connections, finder.clone(), options.providers, stopping.clone())?;
     if let Some((finder, index)) = finder.zip(options.search) {

@@ -1,8 +1,13 @@
 //! Memory shared by the node's RocksDB instances.
 
 use std::path::Path;
+use std::sync::Arc;
 
-use rocksdb::{BlockBasedOptions, Cache, DBCompressionType, InfoLogger, LogLevel, Options, WriteBufferManager};
+use rocksdb::statistics::{StatsLevel, Ticker};
+use rocksdb::{
+    BlockBasedIndexType, BlockBasedOptions, Cache, DBCompressionType, InfoLogger, LogLevel, LruCacheOptions, Options,
+    WriteBufferManager,
+};
 
 use super::blob_files::BLOB_FILE_BYTES;
 use super::write_limit::WriteLimit;
@@ -15,6 +20,9 @@ const MERGED_TOGETHER: i32 = 8;
 const LARGE_VALUE: u64 = 4096;
 /// Background writes reach the disk in pieces of this size. A sync of the log waits for what is on its way.
 const BYTES_PER_SYNC: u64 = 256 << 10;
+/// The block cache has 8 shards instead of RocksDB's 64. A block stays cached only if it fits its shard, and files of
+/// earlier releases have their whole index in one block.
+const CACHE_SHARD_BITS: i32 = 3;
 
 /// One block cache for the log and every state instance. Write buffers are charged to it, so its size limits both.
 /// Indexes and filters of tables are cached as blocks. Blobs are cached by the system alone: a chunk is read once per
@@ -23,6 +31,8 @@ const BYTES_PER_SYNC: u64 = 256 << 10;
 pub struct Caches {
     blocks: Cache,
     write_buffers: WriteBufferManager,
+    /// Default options with the counters that all databases share.
+    statistics: Arc<Options>,
     open_files: i32,
     write_limit: Option<WriteLimit>,
 }
@@ -30,10 +40,29 @@ pub struct Caches {
 impl Caches {
     /// `cache_bytes` for everything, of which `write_buffer_bytes` for what is not flushed yet.
     pub fn new(cache_bytes: usize, write_buffer_bytes: usize) -> Self {
-        let blocks = Cache::new_lru_cache(cache_bytes);
+        let mut cache = LruCacheOptions::default();
+        cache.set_capacity(cache_bytes);
+        cache.set_num_shard_bits(CACHE_SHARD_BITS);
+        let blocks = Cache::new_lru_cache_opts(&cache);
         let write_buffers =
             WriteBufferManager::new_write_buffer_manager_with_cache(write_buffer_bytes, false, blocks.clone());
-        Self { blocks, write_buffers, open_files: 512, write_limit: None }
+        let mut statistics = Options::default();
+        statistics.enable_statistics();
+        statistics.set_statistics_level(StatsLevel::ExceptHistogramOrTimers);
+        Self { blocks, write_buffers, statistics: Arc::new(statistics), open_files: 512, write_limit: None }
+    }
+
+    /// Exports the block cache's hits and misses as metrics.
+    pub(crate) fn export_metrics(&self) {
+        let count = |ticker| self.statistics.get_ticker_count(ticker);
+        for (block, hits, misses) in [
+            ("index", Ticker::BlockCacheIndexHit, Ticker::BlockCacheIndexMiss),
+            ("filter", Ticker::BlockCacheFilterHit, Ticker::BlockCacheFilterMiss),
+            ("data", Ticker::BlockCacheDataHit, Ticker::BlockCacheDataMiss),
+        ] {
+            metrics::counter!("lectern_cache_hits_total", "block" => block).absolute(count(hits));
+            metrics::counter!("lectern_cache_misses_total", "block" => block).absolute(count(misses));
+        }
     }
 
     /// With at most so many files of each database open.
@@ -55,7 +84,21 @@ impl Caches {
 
     /// Options of a database: shared memory, few background jobs, bounded info logs.
     pub(super) fn database_options(&self) -> Options {
-        let mut options = self.write_limit.map_or_else(Options::default, WriteLimit::options);
+        self.shared_options(Options::clone(&self.statistics))
+    }
+
+    /// Options of the state's database. Each change of its files writes a new manifest, because a manifest lists the first
+    /// and last key of every file that it has seen, and keys hold names. The binding can't ask for one later.
+    pub(super) fn state_options(&self) -> Options {
+        let manifests = "max_manifest_file_size=1;max_manifest_space_amp_pct=0;manifest_preallocation_size=65536";
+        let options = Options::clone(&self.statistics).get_options_from_string(manifests);
+        self.shared_options(options.expect("RocksDB has these options"))
+    }
+
+    fn shared_options(&self, mut options: Options) -> Options {
+        if let Some(limit) = self.write_limit {
+            options = limit.add_to(options);
+        }
         options.set_write_buffer_manager(&self.write_buffers);
         options.set_max_background_jobs(2);
         options.set_keep_log_file_num(2);
@@ -97,6 +140,7 @@ impl Caches {
     pub(super) fn table_options(&self) -> Options {
         let mut blocks = self.block_options();
         blocks.set_bloom_filter(10.0, false);
+        blocks.set_partition_filters(true);
         let mut options = column_options(&blocks);
         options.set_compression_type(DBCompressionType::Lz4);
         options
@@ -130,6 +174,9 @@ impl Caches {
         blocks.set_block_cache(&self.blocks);
         blocks.set_cache_index_and_filter_blocks(true);
         blocks.set_pin_l0_filter_and_index_blocks_in_cache(true);
+        // A cache miss then reads one partition of 4 KiB, and not the index of a whole file.
+        blocks.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
+        blocks.set_pin_top_level_index_and_filter(true);
         blocks
     }
 }
@@ -156,6 +203,61 @@ mod tests {
     use crate::store::{AppliedMeta, LogDb, StateDb, StateWrite};
 
     const MIB: usize = 1 << 20;
+    const ROWS: u64 = 3_000;
+    const READS: u64 = 200;
+
+    /// Long keys make the index larger than a shard of the cache with few rows.
+    fn key(row: u64) -> Vec<u8> {
+        [&[b'k'; 300][..], &row.to_be_bytes()].concat()
+    }
+
+    /// Writes the even keys into one file. Returns the state, reopened with a cache that is too small for its index.
+    fn large_state(dir: &Path, table_options: Option<&str>) -> (StateDb, Caches) {
+        let state = StateDb::open(dir, &Caches::new(64 * MIB, 64 * MIB)).unwrap();
+        let tables = state.column("tables");
+        if let Some(options) = table_options {
+            state.db.set_options_cf(tables, &[("block_based_table_factory", options)]).unwrap();
+        }
+        let row = |row| Change { table: Table::Users, key: key(2 * row), value: Some(vec![7; 4096]) };
+        let changes = (0..ROWS).map(row).collect();
+        state.write(&StateWrite { changes, meta: AppliedMeta::default(), members: None }).unwrap();
+        state.db.compact_range_cf(tables, None::<&[u8]>, None::<&[u8]>);
+        drop(state);
+        let caches = Caches::new(4 * MIB, MIB);
+        (StateDb::open(dir, &caches).unwrap(), caches)
+    }
+
+    /// Reads keys that exist, or others. Returns how much a counter grows per read.
+    fn per_read((state, caches): &(StateDb, Caches), exist: bool, ticker: Ticker) -> u64 {
+        let before = caches.statistics.get_ticker_count(ticker);
+        for read in 0..READS {
+            let key = key(2 * (read * 1_009 % ROWS) + u64::from(!exist));
+            assert_eq!(state.newest().get(Table::Users, &key).unwrap().is_some(), exist);
+        }
+        (caches.statistics.get_ticker_count(ticker) - before) / READS
+    }
+
+    /// The first state has the file format of release 0.2.0. It still opens, and each read loads its whole index.
+    #[test]
+    fn reads_load_one_index_partition() {
+        let temp = tempfile::tempdir().unwrap();
+        let old = large_state(&temp.path().join("old"), Some("{index_type=kBinarySearch;partition_filters=false}"));
+        let new = large_state(&temp.path().join("new"), None);
+        let [old, new] = [old, new].map(|state| per_read(&state, true, Ticker::BlockCacheIndexBytesInsert));
+        println!("index bytes loaded per read: {old} unpartitioned, {new} partitioned");
+        assert!(old > 500_000 && new < 10_000, "{old} and {new}");
+    }
+
+    /// Each write looks up keys that don't exist yet.
+    #[test]
+    fn absent_keys_stop_at_cached_filters() {
+        let temp = tempfile::tempdir().unwrap();
+        let state = large_state(temp.path(), None);
+        per_read(&state, false, Ticker::BlockCacheMiss);
+        let count = |ticker| state.1.statistics.get_ticker_count(ticker);
+        assert!(count(Ticker::BloomFilterUseful) > READS * 9 / 10);
+        assert!(count(Ticker::BlockCacheFilterMiss) + count(Ticker::BlockCacheDataMiss) < READS / 5);
+    }
 
     #[test]
     fn log_and_state_together_stay_within_one_budget_however_much_is_written_and_read() {

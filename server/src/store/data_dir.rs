@@ -209,6 +209,28 @@ impl DataDir {
         self.root.join("last-scrub")
     }
 
+    /// The file with the index and time of the last finished purge.
+    pub fn last_purge(&self) -> PathBuf {
+        self.root.join("last-purge")
+    }
+
+    /// Lists the temporary copies of data: checkpoints, received snapshots, and documents that are being read.
+    pub(crate) fn temporary_copies(&self) -> Result<Vec<PathBuf>, DataDirError> {
+        let mut copies = Vec::new();
+        for folder in [STAGING, "snapshots", BACKUP, SCRATCH].map(|name| self.root.join(name)) {
+            if folder.exists() {
+                // The socket for backups is neither a file nor a directory.
+                copies.extend(entries(&folder)?.into_iter().filter(|path| path.is_dir() || path.is_file()));
+            }
+        }
+        Ok(copies)
+    }
+
+    /// Lists the state directories, including those that a snapshot has replaced or is about to replace.
+    pub(crate) fn states(&self) -> Result<Vec<PathBuf>, DataDirError> {
+        entries(&self.root.join("state"))
+    }
+
     /// Why the node does not start again, where the others know that it holds something else than it should.
     pub fn strayed(&self) -> PathBuf {
         self.root.join("strayed")

@@ -15,6 +15,7 @@
 //! <data>/scratch/           files whose text is being read
 //! <data>/search/            the index for searches, made of the state
 //! <data>/last-scrub         when all of this was last read and found good, Unix milliseconds
+//! <data>/last-purge         the log index of the last finished purge, and its time in Unix milliseconds
 //! <data>/last-backup        when the newest backup was made that a majority had confirmed, Unix milliseconds
 //! <data>/strayed            why the node does not start again, where it holds something else than the others know it should
 //! ```
@@ -33,6 +34,7 @@ mod caches;
 mod data_dir;
 mod log_db;
 mod open;
+mod purge;
 mod record_cache;
 mod record_files;
 mod rocks_scan;
@@ -54,6 +56,7 @@ pub(crate) use data_dir::{BACKUP, LAST_BACKUP, SCRATCH, SEARCH};
 pub use data_dir::{DataDir, DataDirError, LOG_ROOM, disk_space, sync_dir};
 pub use log_db::LogDb;
 pub use open::{DiskProblem, NodeDisk};
+pub(crate) use purge::{Pace, PurgeError, wait_until};
 pub(crate) use scrub::{LOG_COLUMNS, STATE_COLUMNS, ScrubCopy, ScrubProblem, logs, scrub_log};
 pub use snapshot_rows::{RowPlace, RowsSum, row_place};
 pub use snapshot_source::SnapshotSource;

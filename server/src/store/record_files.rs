@@ -3,6 +3,7 @@
 
 use std::fs::File;
 use std::io::{self, BufReader, Read};
+use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
 use super::StoreProblem;
@@ -140,6 +141,33 @@ pub(super) fn check_blob_file(path: &Path, mut read: impl FnMut(usize)) -> io::R
         at = after;
     }
     Ok(None)
+}
+
+/// Returns the keys in a blob file without reading its values. A file that is gone or still being written has none.
+pub(super) fn blob_keys(path: &Path) -> io::Result<Vec<Vec<u8>>> {
+    let Some((file, length)) = open(path)? else { return Ok(Vec::new()) };
+    let Some(end) = length.checked_sub(BLOB_FILE_FOOTER).filter(|end| *end >= BLOB_FILE_HEADER) else {
+        return Ok(Vec::new());
+    };
+    // Header and footer begin with the same magic number.
+    let (mut first, mut last) = ([0; 4], [0; 4]);
+    file.read_exact_at(&mut first, 0)?;
+    file.read_exact_at(&mut last, end)?;
+    let (mut keys, mut at) = (Vec::new(), BLOB_FILE_HEADER);
+    while first == last && at < end {
+        let mut header = [0; BLOB_RECORD_HEADER];
+        file.read_exact_at(&mut header, at)?;
+        let size = |bytes: &[u8]| u64::from_le_bytes(bytes.try_into().expect("eight bytes"));
+        let (key_bytes, value_bytes) = (size(&header[..8]), size(&header[8..16]));
+        if masked(crc32c::crc32c(&header[..24])) != number(&header[24..]) || key_bytes.max(value_bytes) > BLOB_MOST {
+            return Err(io::Error::other(format!("the blob record at {at} has a damaged header")));
+        }
+        let mut key = vec![0; usize::try_from(key_bytes).expect("bounded above")];
+        file.read_exact_at(&mut key, at + BLOB_RECORD_HEADER as u64)?;
+        keys.push(key);
+        at += BLOB_RECORD_HEADER as u64 + key_bytes + value_bytes;
+    }
+    Ok(keys)
 }
 
 /// The file and its length now; `None` where RocksDB has deleted it meanwhile.

@@ -9,6 +9,7 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
 
 use lectern_lms::{Change, Order, Rows, Store, StoreError, Table};
 use rocksdb::checkpoint::Checkpoint;
@@ -72,13 +73,15 @@ pub struct StateDb {
     pub(super) emptied_share: AtomicU64,
     /// Reads that found damage since a scrub found none.
     damaged_reads: AtomicU64,
+    /// Held while chunks are written, so that a purge never writes back a chunk that apply has just deleted.
+    chunk_writes: Mutex<()>,
 }
 
 impl StateDb {
     /// Opens a state directory, making it where there is none.
     pub fn open(path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
         require_current(path)?;
-        let mut options = caches.database_options();
+        let mut options = caches.state_options();
         options.create_if_missing(true);
         options.create_missing_column_families(true);
         options.set_atomic_flush(true);
@@ -109,8 +112,8 @@ impl StateDb {
     fn of(db: DB, path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
         let (path, caches) = (path.to_path_buf(), caches.clone());
         let (applied, record_cache, emptied_share) = (AtomicU64::new(0), RecordCache::new(), AtomicU64::new(0));
-        let damaged_reads = AtomicU64::new(0);
-        let mut state = Self { db, path, caches, applied, record_cache, emptied_share, damaged_reads };
+        let (damaged_reads, chunk_writes) = (AtomicU64::new(0), Mutex::default());
+        let mut state = Self { db, path, caches, applied, record_cache, emptied_share, damaged_reads, chunk_writes };
         *state.applied.get_mut() = state.meta()?.index;
         Ok(state)
     }
@@ -196,7 +199,21 @@ impl StateDb {
         if let Some(members) = &write.members {
             batch.put_cf(meta, MEMBERS, members);
         }
+        let has_chunks = write.changes.iter().any(|change| change.table == Table::Chunks);
+        let _lock = has_chunks.then(|| self.chunk_writes.lock().unwrap_or_else(PoisonError::into_inner));
         self.db.write_without_wal(batch).map_err(self.rocks("cannot write the state"))
+    }
+
+    /// Writes a chunk again unless it is deleted, so that it leaves its blob file. Returns its length.
+    pub(super) fn rewrite_chunk(&self, digest: &[u8]) -> Result<usize, StoreProblem> {
+        let Some(chunk) = self.read_chunk(digest)? else { return Ok(0) };
+        let mut batch = WriteBatch::default();
+        batch.put_cf(self.column(CHUNKS), chunk_key(digest), &chunk);
+        let _lock = self.chunk_writes.lock().unwrap_or_else(PoisonError::into_inner);
+        if self.lists_chunk(digest)? {
+            self.db.write_without_wal(batch).map_err(self.rocks("cannot write the state"))?;
+        }
+        Ok(chunk.len())
     }
 
     /// Keeps the index of the last write, also for after a crash that takes the write itself.
@@ -371,8 +388,15 @@ impl Store for StateRead<'_> {
             return Ok(rows);
         }
         let (from, to) = bounds(table, from, to);
-        let cursor = self.state.db.raw_iterator_cf_opt(self.state.column(column_of(table)), self.options());
-        let rows = rocks_scan::rows(cursor, &from, &to, order, limit).map_err(|error| self.failed(&error))?;
+        if from >= to {
+            return Ok(Rows::new());
+        }
+        // Without bounds, an empty range would walk over all deleted keys behind it.
+        let mut options = self.options();
+        options.set_iterate_lower_bound(from);
+        options.set_iterate_upper_bound(to);
+        let cursor = self.state.db.raw_iterator_cf_opt(self.state.column(column_of(table)), options);
+        let rows = rocks_scan::rows(cursor, order, limit).map_err(|error| self.failed(&error))?;
         self.state.record_cache.remember_rows(&range, &rows, self.applied);
         Ok(rows)
     }
@@ -484,6 +508,26 @@ mod tests {
         assert_eq!(keys(b"", None, Order::Ascending, 2), [b"a", b"b"]);
         assert!(keys(b"c", Some(b"a"), Order::Ascending, 10).is_empty());
         assert!(keys(b"c", Some(b"a"), Order::Descending, 10).is_empty());
+    }
+
+    #[test]
+    fn empty_range_skips_no_deleted_keys() {
+        use rocksdb::perf::{PerfContext, PerfMetric, PerfStatsLevel, set_perf_stats};
+
+        let temp = tempfile::tempdir().unwrap();
+        let state = sample(temp.path());
+        let delete = |table, row: u32| Change { table, key: row.to_be_bytes().to_vec(), value: None };
+        let changes = (0..500).flat_map(|row| [delete(Table::Tokens, row), delete(Table::Courses, row)]).collect();
+        state.write(&StateWrite { changes, meta: meta(13), members: None }).unwrap();
+        set_perf_stats(PerfStatsLevel::EnableCount);
+        let mut counters = PerfContext::default();
+        counters.reset();
+        for order in [Order::Ascending, Order::Descending] {
+            assert!(state.read().range(Table::TokensByUser, b"", None, order, 10).unwrap().is_empty());
+        }
+        assert_eq!(counters.metric(PerfMetric::InternalDeleteSkippedCount), 0);
+        state.read().range(Table::Tokens, b"", None, Order::Ascending, 10).unwrap();
+        assert_eq!(counters.metric(PerfMetric::InternalDeleteSkippedCount), 500, "the counter works");
     }
 
     #[test]

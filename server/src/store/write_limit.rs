@@ -23,11 +23,11 @@ impl WriteLimit {
         Self { bytes_per_second, strict_bytes_per_sync: can_sync_ranges(data_dir) }
     }
 
-    /// Returns RocksDB's default options with this limit.
-    pub(super) fn options(self) -> Options {
+    /// Returns the options with this limit. They must not have a cache or a logger yet.
+    pub(super) fn add_to(self, mut options: Options) -> Options {
         // The binding has no method for this option.
         let strict = format!("strict_bytes_per_sync={}", self.strict_bytes_per_sync);
-        let mut options = Options::default().get_options_from_string(strict).expect("RocksDB has this option");
+        let mut options = options.get_options_from_string(strict).expect("RocksDB has this option");
         options.set_ratelimiter(self.bytes_per_second, REFILL_MICROSECONDS, FAIRNESS);
         options
     }

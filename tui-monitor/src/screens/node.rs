@@ -209,6 +209,9 @@ fn facts(row: &Row, look: &RenderContext) -> Vec<Fact> {
     if let Some(scrub) = &status.scrub {
         facts.push(("disk check", Line::raw(words::scrub(scrub, look.now_ms))));
     }
+    if let Some(purge) = &status.purge {
+        facts.push(("disk purge", Line::raw(words::purge(purge, look.now_ms))));
+    }
     let measures = [
         ("commit", status.commit_latency_p50_us, status.commit_latency_p99_us),
         ("log sync", status.log_sync_p50_us, status.log_sync_p99_us),

@@ -1,7 +1,7 @@
 //! The words and styles of figures and events, shared by both screens.
 
 use lectern_cli::cluster::Cluster;
-use lectern_proto::v1::{MemberStanding, ScrubStatus, SnapshotTransfer};
+use lectern_proto::v1::{MemberStanding, PurgeStatus, ScrubStatus, SnapshotTransfer};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 use ratatui::style::Style;
@@ -185,6 +185,14 @@ pub fn scrub(scrub: &ScrubStatus, now_ms: i64) -> String {
     let finished = scrub.finished_at_ms.map(|at_ms| format!("all good {}", ago(at_ms, now_ms)));
     let said: Vec<String> = running.into_iter().chain(finished).collect();
     if said.is_empty() { "not yet".into() } else { said.join("; ") }
+}
+
+/// Returns the current step of a purge, or when the last one finished.
+pub fn purge(purge: &PurgeStatus, now_ms: i64) -> String {
+    match purge.finished_at_ms {
+        Some(at_ms) if purge.step.is_empty() => format!("done {}", ago(at_ms, now_ms)),
+        _ => lectern_cli::text::clean(&purge.step),
+    }
 }
 
 /// The offset of a clock from the cluster's median: `0 ms`, `+3 ms`, `-1.25 s`.

@@ -1,9 +1,11 @@
 //! `own-data DIR`: everything that the cluster holds of the person who asks, as files.
 
+use std::collections::BTreeMap;
+
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::mirror_dir::{self, Content, MirrorDir, Wanted};
 use lectern_cli::{Result, Session, check, json, pages, practice, quiz, quiz_json, safe_filename, ssh};
-use lectern_proto::v1;
+use lectern_proto::v1::{self, own_field};
 use serde_json::{Value, json};
 
 use crate::cli::OwnDataArgs;
@@ -29,10 +31,77 @@ pub async fn run(args: OwnDataArgs, session: &Session) -> Result<()> {
             files.extend(of_course(course, &me, session).await?);
         }
     }
+    add_records(&mut files, session).await?;
     let mut folder = MirrorDir::open(&args.dir, &format!("what is known of {}", me.username))?;
     let done = folder.hold(files, args.force, session).await?;
     let value = json!({"username": me.username, "files": mirror_dir::to_json(&args.dir, &done)});
     session.show(value, || mirror_dir::in_words(&args.dir, &done))
+}
+
+/// Adds `records.json` for the account and each course, and the files that only those records name.
+async fn add_records(files: &mut Vec<Wanted>, session: &Session) -> Result<()> {
+    let records = match pages::all(session, |page_token| v1::ListOwnRecordsRequest { page_token }).await {
+        Ok(records) => records,
+        Err(error) if error.is_refused_for("UNIMPLEMENTED") => {
+            lectern_cli::output::note(
+                "The server is too old to list all records about you, so there is no records.json.",
+            );
+            return Ok(());
+        }
+        Err(error) => return Err(error),
+    };
+    let mut paths: BTreeMap<String, String> = BTreeMap::new();
+    for wanted in &*files {
+        if let Content::Stored(file) = &wanted.content {
+            paths.insert(file.file_id.clone(), wanted.path.clone());
+        }
+    }
+    let mut documents: BTreeMap<String, Vec<Value>> = BTreeMap::new();
+    for record in &records {
+        // A deleted course has no folder, because another course may have its name now.
+        let in_course = !record.course_slug.is_empty() && !record.course_deleted;
+        let folder = if in_course { format!("{}/", safe_filename::part(&record.course_slug)) } else { String::new() };
+        let mut saved = Vec::new();
+        for file in &record.files {
+            let path = paths.entry(file.file_id.clone()).or_insert_with(|| {
+                let wanted = stored(&format!("{folder}other_files/{}", safe_filename::part(&file.file_id)), file);
+                let path = wanted.path.clone();
+                files.push(wanted);
+                path
+            });
+            saved.push(path.clone());
+        }
+        documents.entry(format!("{folder}records.json")).or_default().push(record_json(record, &saved));
+    }
+    files.extend(documents.into_iter().map(|(path, records)| document(&path, &records.into())));
+    Ok(())
+}
+
+/// Returns a record as JSON. `saved` has the paths of its files in the folder.
+fn record_json(record: &v1::OwnRecord, saved: &[String]) -> Value {
+    let mut value = json!({"kind": record.kind});
+    for (name, slug) in [("course", &record.course_slug), ("assignment", &record.assignment_slug)] {
+        if !slug.is_empty() {
+            value[name] = json!(slug);
+        }
+    }
+    if record.course_deleted {
+        value["course_deleted"] = json!(true);
+    }
+    for field in &record.fields {
+        value[&field.name] = match &field.value {
+            Some(own_field::Value::Text(text)) => json!(text),
+            Some(own_field::Value::Number(number)) => json!(number),
+            Some(own_field::Value::Flag(flag)) => json!(flag),
+            Some(own_field::Value::TimeMs(ms)) => json::time(Some(*ms)),
+            Some(own_field::Value::Points(points)) => json::score(Some(*points)),
+            None => Value::Null,
+        };
+    }
+    if !saved.is_empty() {
+        value["files"] = json!(saved);
+    }
+    value
 }
 
 fn document(path: &str, value: &Value) -> Wanted {
@@ -87,7 +156,7 @@ async fn of_assignment(name: &AssignmentRef, below: &str, session: &Session) -> 
             Ok(found) => {
                 files.extend(found.iter().map(|it| document(&format!("{own}-check.json"), &check::to_json(it))));
             }
-            // Those who have left the course are not shown results, and older servers have none.
+            // Older servers have no results, or hide them from students who have left the course.
             Err(error) if error.is_refused_for("NOT_FOUND") || error.is_refused_for("UNIMPLEMENTED") => {}
             Err(error) => return Err(error),
         }

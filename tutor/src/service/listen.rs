@@ -122,6 +122,7 @@ pub async fn run(config: Config, shutdown: impl Future<Output = ()> + Send + 'st
         error = say_where(&own, &place, REMIND) => Some(Err(ServiceError::NotATutor(error))),
         () = keeper.tutor.keep_loaded() => None,
         () = keeper.material_index.keep_embedded() => None,
+        () = keeper.material_index.keep_clean() => None,
         () = shutdown => None,
     };
     tell_supervisor(Phase::Stopping);

@@ -4,8 +4,9 @@
 //! time, and what is new or another file is read with the asker's token. All students of a course are shown the same materials,
 //! so what one's list does not have is taken out of the index. What was begun is read to its end, though its asker may have left.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
-use std::path::Path;
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -22,6 +23,11 @@ use crate::sections;
 /// A file that no node could read is tried again after this.
 const AGAIN: Duration = Duration::from_mins(10);
 
+/// A course is removed from the disk when nobody has asked about it for this long. The tutor isn't told of deletions.
+const KEPT: Duration = Duration::from_hours(30 * 24);
+/// The time between two searches for such courses.
+const CLEAN_EVERY: Duration = Duration::from_hours(1);
+
 /// The names of assignments in the index begin with this.
 const WORK: &str = "assignment ";
 
@@ -29,6 +35,8 @@ const WORK: &str = "assignment ";
 pub(super) struct MaterialIndex {
     index: Arc<Index>,
     meaning: Meaning,
+    /// A folder with an empty file for each course, modified at its latest question.
+    last_asked: PathBuf,
     held: Mutex<BTreeMap<String, Held>>,
     /// Files, by their digests, that no node could read, and when that was.
     unread: Mutex<HashMap<Vec<u8>, Instant>>,
@@ -158,6 +166,7 @@ impl MaterialIndex {
         Ok(MaterialIndex {
             index: Arc::new(index),
             meaning,
+            last_asked: directory.join("last-asked"),
             held: Mutex::new(held),
             unread: Mutex::default(),
             changing: tokio::sync::Mutex::default(),
@@ -178,6 +187,7 @@ impl MaterialIndex {
         let deadline = (listed.at + meaning::PATIENCE).into();
         let turn = Arc::clone(lock(&self.courses).entry(course.to_owned()).or_default());
         let turn = turn.lock_owned().await;
+        self.mark_asked(course);
         let ids = |is_wanted: fn(&CourseText) -> bool| -> Vec<String> {
             let texts = listed.texts.iter().filter(|text| text.text.is_some() && is_wanted(text));
             let materials = listed.materials.iter().map(|material| material.material_id.clone());
@@ -229,6 +239,48 @@ impl MaterialIndex {
     /// Makes the embeddings of passages, if there is a model for it. Never returns.
     pub async fn keep_embedded(&self) {
         self.meaning.keep_up(&self.index).await;
+    }
+
+    /// Removes unused courses and deleted texts from the disk, every hour. Never returns.
+    pub async fn keep_clean(&self) {
+        loop {
+            if let Err(error) = self.clean(KEPT).await {
+                tracing::warn!("could not remove unused courses from the index: {error}");
+            }
+            tokio::time::sleep(CLEAN_EVERY).await;
+        }
+    }
+
+    /// Removes the courses that nobody has asked about for the time `kept`, and purges the index's files.
+    async fn clean(&self, kept: Duration) -> Result<(), IndexingError> {
+        let courses: BTreeSet<String> = lock(&self.held).values().map(|held| held.course.clone()).collect();
+        for course in courses {
+            let turn = Arc::clone(lock(&self.courses).entry(course.clone()).or_default());
+            let mut turn = turn.lock().await;
+            let Ok(asked) = fs::metadata(self.marker(&course)).and_then(|file| file.modified()) else {
+                // An earlier release has indexed it.
+                self.mark_asked(&course);
+                continue;
+            };
+            if asked.elapsed().is_ok_and(|unused| unused >= kept) {
+                let held = lock(&self.held).clone().into_iter().filter(|(_, held)| held.course == course);
+                self.put(held.map(|(id, _)| Change::Remove(id)).collect(), BTreeMap::new()).await?;
+                self.meaning.forget(&course);
+                *turn = None;
+            }
+        }
+        let index = Arc::clone(&self.index);
+        Ok(tokio::task::spawn_blocking(move || index.purge()).await??)
+    }
+
+    fn marker(&self, course: &str) -> PathBuf {
+        self.last_asked.join(blake3::hash(course.as_bytes()).to_hex().as_str())
+    }
+
+    fn mark_asked(&self, course: &str) {
+        if let Err(error) = fs::create_dir_all(&self.last_asked).and_then(|()| File::create(self.marker(course))) {
+            tracing::warn!(course, "could not record the time of a question: {error}");
+        }
     }
 
     /// Has a course in the index as it is `listed`, in its `turn`.
@@ -388,6 +440,31 @@ mod tests {
         let at = Instant::now();
         let first = client.call(v1::ListMaterialsRequest::default()).await.expect("a list");
         Listed::read(client, "cs101", at, first, Vec::new()).await.expect("all of it")
+    }
+
+    #[tokio::test]
+    async fn unused_course_leaves_the_disk() {
+        const TEXT: &str = "qZ7xKw3vJp9tRb2m";
+        let folder = tempfile::tempdir().expect("a folder");
+        let is_on_disk = || {
+            let files = fs::read_dir(folder.path()).expect("readable").flatten();
+            files.filter_map(|file| fs::read(file.path()).ok()).any(|it| String::from_utf8_lossy(&it).contains(TEXT))
+        };
+        let index = open(folder.path());
+        for (course, text) in [("cs101", TEXT), ("hist1", "Rome")] {
+            let sections = sections::of_plain("Notes", &[Page { number: 1, text: text.into() }]);
+            let held = Held { course: course.into(), title: "Notes".into(), digest: Vec::new() };
+            let changes = vec![Change::Put(material(course, course, "Notes", sections))];
+            index.put(changes, [(course.to_owned(), held)].into()).await.expect("indexed");
+        }
+        index.clean(KEPT).await.expect("cleaned");
+        assert!(is_on_disk());
+        let marker = File::create(index.marker("cs101")).expect("writable");
+        marker.set_modified(std::time::SystemTime::now() - 2 * KEPT).expect("writable");
+        index.clean(KEPT).await.expect("cleaned");
+        assert!(!is_on_disk());
+        drop(index);
+        assert_eq!(lock(&open(folder.path()).held).keys().collect::<Vec<_>>(), ["hist1"]);
     }
 
     #[test]

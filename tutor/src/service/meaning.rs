@@ -71,6 +71,13 @@ impl Meaning {
         }
     }
 
+    /// Deletes the vectors of a course.
+    pub fn forget(&self, course: &str) {
+        if let Err(error) = Vectors::of(&self.folder, course, "").keep_only(Vec::new()) {
+            tracing::warn!(course, "could not delete the embeddings: {error}");
+        }
+    }
+
     /// Keeps the model loaded, and embeds the passages of changed courses. Never returns.
     pub async fn keep_up(&self, index: &Arc<Index>) {
         if self.name.is_empty() {

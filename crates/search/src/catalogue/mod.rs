@@ -195,6 +195,11 @@ impl Catalogue {
         Finds::new(self.files.searcher(), self.fields, reader, typed)
     }
 
+    /// Removes deleted and replaced texts from the index's files.
+    pub fn purge(&self) -> Result<(), SearchError> {
+        self.files.purge()
+    }
+
     /// Reads every file and compares its checksum.
     pub fn check(&self) -> Result<(), SearchError> {
         self.files.check()

@@ -179,6 +179,8 @@ mod events;
 
 mod gate;
 
+mod personal_data;
+
 mod questions;
 
 mod scene;

@@ -9,8 +9,8 @@ use crate::leaks_tests::scene::Scene;
 use crate::requests::{
     accesses, accounts, announcements, assignments, attempts, audit, auth, bulk, calendar, checks, codes, comments,
     courses, drafts, enrollments, extensions, feedback, files, gates, gradebook, graders, grades, grading_policy, home,
-    join_codes, links, mail, materials, notifications, outages, overrides, quizzes, receipts, registrar, regrades,
-    retention, rubrics, search, sections, ssh_keys, statistics, teams, terms, threads, tutors, uploads,
+    join_codes, links, mail, materials, notifications, outages, overrides, own_records, quizzes, receipts, registrar,
+    regrades, retention, rubrics, search, sections, ssh_keys, statistics, teams, terms, threads, tutors, uploads,
 };
 use crate::store::refusal;
 
@@ -165,6 +165,9 @@ impl Scene {
         ask!(retention::get_retention, GetRetentionRequest { course: course() });
         ask!(retention::preview_deletion, PreviewDeletionRequest { course: course() });
         ask!(retention::preview_deletion, PreviewDeletionRequest { user: "bob".into() });
+        for token in [String::new(), crate::to_hex(&self.class.course_id)] {
+            ask!(own_records::list_own_records, ListOwnRecordsRequest { page_token: token });
+        }
         ask!(mail::get_mail_settings, GetMailSettingsRequest {});
         ask!(mail::list_refused_addresses, ListRefusedAddressesRequest {});
         ask!(ssh_keys::list_ssh_keys, ListSshKeysRequest {});

@@ -151,8 +151,10 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
         if course.state() == CourseState::Deleted {
             tx.delete(tables::CoursesBySlug, key1(&course.slug));
             purge::begin(tx, &course.course_id);
-            if request.with_work {
+            // A course without submissions and grades can still have threads and drafts.
+            if request.with_work || deletion::is_complete(tx) {
                 deletion::begin(tx, &Whose::Everybody { course_id: &course.course_id, with_grades: true });
+                deletion::answers::begin(tx, "", vec![course.course_id.clone()]);
             }
         }
         tx.event(EventKind::Course, &course.course_id, &course.course_id, Audience::Course);

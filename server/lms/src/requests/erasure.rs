@@ -16,7 +16,7 @@ use crate::access::enrollment;
 use crate::records::account;
 use crate::requests::{accounts, identities};
 use crate::rules::deletion::{self, Whose};
-use crate::rules::{audit, schedule, usage};
+use crate::rules::{audit, disk_purge, schedule, usage};
 use crate::store::keys::{NO_ID, key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::{self, names, trail};
@@ -89,6 +89,8 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
         reason: &reason,
     };
     audit::write(tx, entry);
+    deletion::answers::begin(tx, &user.user_id, scopes.iter().filter(|scope| *scope != NO_ID).cloned().collect());
+    disk_purge::schedule_next(tx);
     if request.with_work {
         for course_id in scopes.iter().filter(|scope| *scope != NO_ID).map(String::as_str).chain([""]) {
             deletion::begin(tx, &Whose::Person { course_id, user_id: &user.user_id });

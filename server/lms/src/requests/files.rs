@@ -29,7 +29,7 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
     let access = match open(view.store, view.actor, &file.course_id) {
         Ok(access) => access,
         Err(crate::store::refusal::Failure::Refused(refusal)) if refusal.reason == Reason::NotFound => {
-            return Err(not_found().into());
+            return if is_own_work(view, &file)? { Ok(file) } else { Err(not_found().into()) };
         }
         Err(failure) => return Err(failure),
     };
@@ -70,6 +70,16 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
         Some(assignment) => Ok(anonymous::file(view, &assignment, file)?),
         None => Ok(file),
     }
+}
+
+/// Returns true if the caller submitted the file. They can export it even if the course is hidden from them now.
+fn is_own_work(view: &View<'_>, file: &FileRecord) -> StoreResult<bool> {
+    let course = view.store.record(tables::Courses, &key1(&file.course_id))?;
+    Ok(matches!(file.r#use(), FileUse::Submission | FileUse::ExtensionRequest)
+        && course.is_some_and(|course| course.state() != lectern_proto::v1::CourseState::Deleted)
+        && view.actor.goes_to_course(&file.course_id)
+        && !view.actor.is_kept_from(&file.course_id)
+        && file::owners(file).any(|owner| owner == view.actor.user_id()))
 }
 
 /// Returns the assignment that a file was handed in for, or offered for.

@@ -36,6 +36,7 @@ pub mod materials;
 pub mod notifications;
 pub mod outages;
 pub mod overrides;
+pub mod own_records;
 pub mod quizzes;
 pub mod receipts;
 pub mod registrar;

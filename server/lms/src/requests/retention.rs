@@ -1,6 +1,6 @@
 //! How long students' work is kept: the installation's rule, the settings of courses, and what a deletion would remove.
 
-use lectern_proto::internal::v1::{CourseRecord, CourseRetentionRecord, RetentionRecord, Words};
+use lectern_proto::internal::v1::{CourseRecord, CourseRetentionRecord, PurgeDisks, RetentionRecord, Words};
 use lectern_proto::v1::{self, EventKind, Notification, NotificationKind};
 
 use crate::access::actor::CourseAccess;
@@ -9,7 +9,7 @@ use crate::access::enrollment;
 use crate::records::gradebook_rows::Row;
 use crate::records::{account, retention, submission};
 use crate::rules::audit::{self, Entry};
-use crate::rules::{retention as watching, usage};
+use crate::rules::{disk_purge, retention as watching, usage};
 use crate::store::keys::key1;
 use crate::store::paging;
 use crate::store::refusal::{Result, refuse};
@@ -100,6 +100,13 @@ fn in_words(months: Option<u32>) -> Words {
         Some(0) => trail::work_kept(),
         Some(months) => trail::work_kept_for(&months),
     }
+}
+
+/// Starts a disk purge for an operator, as soon as running deletions have finished.
+pub(crate) fn purge_disks(tx: &mut Tx<'_, '_>, _: &PurgeDisks) -> Result<v1::PurgeDisksResponse> {
+    disk_purge::run(tx)?;
+    audit::write(tx, Entry { action: "cluster.purge", subject: &"all nodes", ..Entry::default() });
+    Ok(v1::PurgeDisksResponse { index: tx.context.index })
 }
 
 /// Returns how long work is kept, and when it is deleted.

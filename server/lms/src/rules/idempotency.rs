@@ -5,7 +5,7 @@ use lectern_proto::internal::v1::{Command, IdempotencyRecord, Outcome, OutcomeRo
 use prost::Message;
 
 use crate::access::actor::Actor;
-use crate::access::context::Context;
+use crate::access::context::{Context, Event};
 use crate::rules::recorded_texts;
 use crate::store::keys::{key2, key3};
 use crate::store::limits::{IDEMPOTENCY_KEY_CHARS, IDEMPOTENCY_MS};
@@ -54,6 +54,7 @@ pub fn record(
     command: &Command,
     outcome: &Outcome,
     recorded: Option<Vec<u8>>,
+    events: &[Event],
 ) -> Result<(), StoreError> {
     let key = &command.idempotency_key;
     if key.is_empty() || actor.user_id().is_empty() {
@@ -65,7 +66,10 @@ pub fn record(
         }
         None => outcome.encode_to_vec(),
     };
+    let mut course_ids = events.iter().map(|event| &event.course_id);
+    let course_id = course_ids.find(|id| !id.is_empty()).filter(|_| context.feature_level >= levels::COMPLETE_DELETION);
     let record = IdempotencyRecord {
+        course_id: course_id.cloned().unwrap_or_default(),
         request_hash: command.request_hash.clone(),
         index: context.index,
         at_ms: context.now_ms,

@@ -36,6 +36,8 @@ pub const SORTABLE_NAMES: u32 = 9;
 pub const BONUS_GROUPS: u32 = 9;
 /// From here on students' work is deleted some time after its course is completed, and administrators delete work.
 pub const RETENTION: u32 = 9;
+/// From here on deletions cover every table and the recorded answers, and nodes purge deleted data from their files.
+pub const COMPLETE_DELETION: u32 = 10;
 /// From here on people are told of answers, grades and due dates by mail.
 pub const MAIL: u32 = 9;
 /// From here on people sign in with accounts of an identity provider.
@@ -67,6 +69,7 @@ pub fn needed(body: &Body) -> u32 {
     match body {
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
         Body::CorrectTime(_) => CONFIRMED_TIME,
+        Body::PurgeDisks(_) => COMPLETE_DELETION,
         Body::SignInWithClaims(_) => IDENTITY_PROVIDERS,
         Body::LinkAccount(_)
         | Body::UnlinkAccount(_)

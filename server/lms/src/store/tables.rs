@@ -3,6 +3,8 @@
 //! `tables::Grades` reads and writes grades, and nothing else; [`Table::Grades`] is the table's place in the key space.
 //! A part of a key that is a secret, or the hash of one, says so here; fields of records say it in the contract
 //! (`(lectern.v1.secret)`).
+//!
+//! A new table also needs a line in `leaks_tests/personal_data.rs`, which says how it is erased, deleted and exported.
 
 use lectern_proto::internal::v1 as records;
 
@@ -213,6 +215,8 @@ tables! {
     CheckRunners = 187: [USER] => CheckRunnerRecord,
     /// One record, under `rule`.
     Retention = 200: [Text("key")] => RetentionRecord,
+    /// One record, under `purge`; none before the first disk purge.
+    DiskPurge = 235: [Text("key")] => DiskPurgeRecord,
     /// Events that people may get mail about, by `grade-` or `thread-` and an id.
     MailMarks = 201: [COURSE, Text("subject")] => MailMarkRecord,
     /// Events that people got mail about, with their times.

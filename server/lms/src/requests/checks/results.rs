@@ -19,7 +19,7 @@ const LOST: &str = "the runner did not report in time";
 
 /// Returns the check of one attempt, with what of its report is for the caller.
 pub fn get_check(view: &View<'_>, request: &v1::GetCheckRequest) -> Result<v1::GetCheckResponse> {
-    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
+    let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let user_id = submission::whose_work(view, &access, &assignment, &request.user)?;
     let attempt = match request.attempt {

@@ -1,8 +1,12 @@
 //! Deleting students' work, table after table in bounded steps: that of a whole course, or that of one person.
 //!
 //! Grades stay, without their feedback; they go only with the course itself. Work that a team submitted belongs to its other
-//! members, too, and stays when one of them is deleted. Texts in recorded answers to calls expire by themselves.
+//! members, too, and stays when one of them is deleted.
+//!
+//! `leaks_tests/personal_data.rs` lists what happens to each table.
 
+pub(crate) mod answers;
+pub(crate) mod cleanup;
 mod rows;
 mod talk;
 
@@ -12,12 +16,12 @@ use lectern_proto::v1::EventKind;
 use crate::access::context::{Audience, Tx};
 use crate::records::submission;
 use crate::rules::audit::{self, Entry};
-use crate::rules::schedule;
+use crate::rules::{disk_purge, schedule};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::words::trail;
-use crate::store::{Order, StoreExt, StoreResult, lookup};
+use crate::store::{Order, StoreExt, StoreResult, levels, lookup};
 
 /// Rows and chunks that one step deletes.
 const BATCH: usize = 200;
@@ -56,6 +60,18 @@ const OF_COURSE: &[Table] = &[
     Table::BulkChanges,
     Table::Usage,
 ];
+/// More tables whose keys begin with an assignment. They go with their course, from [`levels::COMPLETE_DELETION`] on.
+const MORE_OF_ASSIGNMENT: &[Table] = &[
+    Table::Overrides,
+    Table::RemovedGrades,
+    Table::AnonymousNumbers,
+    Table::AnonymousPeople,
+    Table::GradersOf,
+    Table::GradingHolds,
+];
+/// More tables whose keys begin with a course. They go with it, from [`levels::COMPLETE_DELETION`] on.
+const MORE_OF_COURSE: &[Table] =
+    &[Table::Announcements, Table::SavedComments, Table::GraderShares, Table::OutageExtensions, Table::TeamSets];
 /// Tables whose keys begin with a person.
 const OF_PERSON: &[Table] = &[
     Table::ItemsSeen,
@@ -87,14 +103,24 @@ pub(crate) enum Whose<'a> {
     },
 }
 
+/// Returns true if the cluster is at [`levels::COMPLETE_DELETION`].
+pub(crate) fn is_complete(tx: &Tx<'_, '_>) -> bool {
+    tx.context.feature_level >= levels::COMPLETE_DELETION
+}
+
 /// Begins to delete somebody's work.
 pub(crate) fn begin(tx: &mut Tx<'_, '_>, whose: &Whose<'_>) {
+    start(tx, whose, false);
+}
+
+fn start(tx: &mut Tx<'_, '_>, whose: &Whose<'_>, repeated: bool) {
     let (course_id, user_id, with_grades) = match *whose {
         Whose::Everybody { course_id, with_grades } => (course_id, "", with_grades),
         Whose::Person { course_id, user_id } => (course_id, user_id, false),
     };
     let (course_id, user_id) = (course_id.to_owned(), user_id.to_owned());
-    go_on_later(tx, ScheduledDeletion { course_id, user_id, with_grades, ..ScheduledDeletion::default() });
+    go_on_later(tx, ScheduledDeletion { course_id, user_id, with_grades, repeated, ..ScheduledDeletion::default() });
+    disk_purge::schedule_next(tx);
 }
 
 fn go_on_later(tx: &mut Tx<'_, '_>, deletion: ScheduledDeletion) {
@@ -107,6 +133,10 @@ fn go_on_later(tx: &mut Tx<'_, '_>, deletion: ScheduledDeletion) {
 /// Deletes what comes next; returns the work.
 pub(crate) fn go_on(tx: &mut Tx<'_, '_>, deletion: &ScheduledDeletion) -> Result<usize> {
     let (mut at, mut work) = (deletion.clone(), 0);
+    let is_first_step = at.assignment_id.is_empty() && !at.in_course && !at.course_id.is_empty();
+    if is_first_step && is_complete(tx) {
+        work += rows::expire_uploads(tx, &at)?;
+    }
     while work < BATCH {
         let Some(done) = step(tx, &mut at)? else {
             end(tx, &at)?;
@@ -121,13 +151,14 @@ pub(crate) fn go_on(tx: &mut Tx<'_, '_>, deletion: &ScheduledDeletion) -> Result
 /// Deletes some rows of one table; returns the work, or `None` after the last table.
 fn step(tx: &mut Tx<'_, '_>, at: &mut ScheduledDeletion) -> Result<Option<usize>> {
     let is_at_assignment = !at.assignment_id.is_empty() && !at.in_course;
-    let (tables, prefix) = match (&*at.course_id, &*at.user_id) {
-        ("", user_id) => (OF_PERSON, key1(user_id)),
-        (course_id, user_id) if at.in_course => (OF_COURSE, key2(course_id, user_id)),
-        (_, user_id) if is_at_assignment => (OF_ASSIGNMENT, key2(&at.assignment_id, user_id)),
+    let (tables, more, prefix) = match (&*at.course_id, &*at.user_id) {
+        ("", user_id) => (OF_PERSON, &[][..], key1(user_id)),
+        (course_id, user_id) if at.in_course => (OF_COURSE, MORE_OF_COURSE, key2(course_id, user_id)),
+        (_, user_id) if is_at_assignment => (OF_ASSIGNMENT, MORE_OF_ASSIGNMENT, key2(&at.assignment_id, user_id)),
         _ => return next_assignment(tx, at).map(Some),
     };
-    let Some(&table) = tables.get(at.table as usize) else {
+    let more = if at.with_grades && is_complete(tx) { more } else { &[] };
+    let Some(&table) = tables.iter().chain(more).nth(at.table as usize) else {
         return if is_at_assignment { next_assignment(tx, at).map(Some) } else { Ok(None) };
     };
     if at.in_course && !rows::is_deleted_of_course(at, table) {
@@ -157,13 +188,16 @@ fn step(tx: &mut Tx<'_, '_>, at: &mut ScheduledDeletion) -> Result<Option<usize>
 }
 
 /// Goes on to the next assignment, or after the last one to the course's own tables.
-fn next_assignment(tx: &Tx<'_, '_>, at: &mut ScheduledDeletion) -> Result<usize> {
+fn next_assignment(tx: &mut Tx<'_, '_>, at: &mut ScheduledDeletion) -> Result<usize> {
     let after = (!at.assignment_id.is_empty()).then(|| key2(&at.course_id, &at.assignment_id));
     let next = tx.store.records(tables::Assignments, &key1(&at.course_id), after.as_deref(), Order::Ascending, 1)?;
     (at.table, at.after_key) = (0, Vec::new());
     match next.into_iter().next() {
         Some((_, assignment)) => {
             at.assignment_id = assignment.assignment_id;
+            if is_complete(tx) {
+                return Ok(rows::draft_of_solo_team(tx, at)?);
+            }
             if is_shared(tx, at)? {
                 at.table = u32::try_from(OF_ASSIGNMENT.len()).unwrap_or(u32::MAX);
             }
@@ -173,7 +207,7 @@ fn next_assignment(tx: &Tx<'_, '_>, at: &mut ScheduledDeletion) -> Result<usize>
     Ok(0)
 }
 
-/// Returns whether the person submitted in a team here.
+/// Returns true if the person's latest attempt is a team's. Below [`levels::COMPLETE_DELETION`] all their attempts stay then.
 fn is_shared(tx: &Tx<'_, '_>, at: &ScheduledDeletion) -> StoreResult<bool> {
     if at.user_id.is_empty() {
         return Ok(false);
@@ -190,7 +224,7 @@ fn end(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion) -> StoreResult<()> {
         user_id => format!("{} {}", course.slug, lookup::person(&*tx.store, user_id)?.username),
     };
     tx.event(EventKind::Thread, &at.course_id, "", Audience::Course);
-    if at.user_id.is_empty() || at.submissions + at.threads > 0 {
+    if (at.user_id.is_empty() && !at.repeated) || at.submissions + at.threads > 0 {
         let after = &trail::work_is_gone(&at.submissions, &at.threads);
         audit::write(
             tx,

@@ -3,16 +3,17 @@
 use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::{
-    DraftRevisionRecord, ExtensionRequestRecord, GradeRecord, LineCommentRecord, MarkingRecord, QuizAttemptRecord,
-    ScheduledDeletion, SubmissionRecord,
+    CountedRecord, DraftRevisionRecord, ExtensionRequestRecord, GradeRecord, LineCommentRecord, MarkingRecord,
+    QuizAttemptRecord, ScheduleRecord, ScheduledDeletion, SubmissionRecord, TeamSetRecord, UploadRecord,
+    schedule_record::What,
 };
 
 use crate::access::context::Tx;
-use crate::records::submission;
+use crate::records::{submission, team};
 use crate::rules::checks::removal;
-use crate::rules::deletion::talk;
+use crate::rules::deletion::{is_complete, talk};
 use crate::rules::rubrics::score;
-use crate::rules::{counts, stored_files, usage};
+use crate::rules::{counts, schedule, stored_files, usage};
 use crate::store::keys::{ID_BYTES, NO_ID, key1, key2, key3};
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
@@ -20,6 +21,8 @@ use crate::store::{Order, StoreExt, StoreResult, decode, limits};
 
 /// The place of the student in the key of an access: after the course, the day and the reader.
 const STUDENT_OF_ACCESS: usize = 2 * ID_BYTES + size_of::<i64>();
+/// The length of an attempt's key: assignment, student and number.
+const ATTEMPT_KEY_BYTES: usize = 2 * ID_BYTES + size_of::<u32>();
 
 /// Returns whether rows of this table are deleted, of those that begin with a course.
 pub(super) fn is_deleted_of_course(at: &ScheduledDeletion, table: Table) -> bool {
@@ -44,6 +47,9 @@ pub(super) fn delete(
     key: &[u8],
     value: &[u8],
 ) -> Result<usize> {
+    if is_complete(tx) && is_team_work(tx, at, table, key, value)? {
+        return Ok(0);
+    }
     let work = match table {
         Table::CheckedAttempts => {
             removal::leave(tx, key, &decode(table, value)?)?;
@@ -93,14 +99,12 @@ pub(super) fn delete(
         Table::Threads => return talk::thread(tx, at, key, decode(table, value)?),
         Table::Accesses if !is_of(at, key, STUDENT_OF_ACCESS) => return Ok(0),
         Table::MaterialsOpened if !is_of(at, key, 2 * ID_BYTES) => return Ok(0),
-        Table::BulkChanges => {
-            // The grades before the change.
-            let grades = tx.store.prefix(tables::BulkGrades, &key[ID_BYTES..], None, Order::Ascending, usize::MAX)?;
-            let count = grades.len();
-            for (grade, _) in grades {
-                tx.delete(tables::BulkGrades, grade);
-            }
-            count
+        // With the grades before the change.
+        Table::BulkChanges => delete_prefix(tx, Table::BulkGrades, &key[ID_BYTES..])?,
+        Table::TeamSets => return Ok(teams(tx, key, decode(table, value)?)?),
+        Table::Enrollments if at.with_grades && is_complete(tx) => {
+            let user_id = id_in(key, ID_BYTES);
+            return Ok(forget_marks(tx, &at.course_id, &user_id)? + announcement_reads(tx, &at.course_id, &user_id)?);
         }
         Table::Enrollments => return Ok(forget_marks(tx, &at.course_id, &id_in(key, ID_BYTES))?),
         Table::Usage if id_in(key, ID_BYTES) == NO_ID => return Ok(0),
@@ -108,6 +112,92 @@ pub(super) fn delete(
     };
     tx.delete(table, key.to_vec());
     Ok(1 + work)
+}
+
+/// Returns true if a row of an erased person belongs to a team's attempt. Such rows stay, because teammates need them.
+fn is_team_work(tx: &Tx<'_, '_>, at: &ScheduledDeletion, table: Table, key: &[u8], value: &[u8]) -> StoreResult<bool> {
+    if at.user_id.is_empty() {
+        return Ok(false);
+    }
+    let submission = match table {
+        Table::CheckedAttempts | Table::Markings | Table::LineComments => {
+            tx.store.record(tables::Submissions, key.get(..ATTEMPT_KEY_BYTES).unwrap_or(key))?
+        }
+        Table::Counted => {
+            let counted: CountedRecord = decode(table, value)?;
+            tx.store.record(tables::Submissions, &key2(key, counted.attempt))?
+        }
+        // The person's own attempts are gone by now.
+        Table::NeedsGrading | Table::RegradesByStudent => {
+            submission::latest(&*tx.store, &at.assignment_id, &at.user_id)?
+        }
+        _ => None,
+    };
+    Ok(submission.is_some_and(|submission| submission.member_user_ids.len() > 1))
+}
+
+/// Deletes the draft of the erased person's team if they are its only member. Returns the work.
+pub(super) fn draft_of_solo_team(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion) -> StoreResult<usize> {
+    if at.user_id.is_empty() {
+        return Ok(0);
+    }
+    let team = team::team_at(&*tx.store, &at.assignment_id, &at.user_id)?;
+    let Some(team) = team.filter(|team| team.member_user_ids.len() == 1) else { return Ok(0) };
+    let head = key2(&at.assignment_id, &team.team_id);
+    let revisions = tx.store.records(tables::DraftRevisions, &head, None, Order::Ascending, usize::MAX)?;
+    let work = revisions.len();
+    for (key, revision) in revisions {
+        usage::free_text(tx, &at.course_id, Some(&revision.writer_user_id), revision.text.len())?;
+        tx.delete(tables::DraftRevisions, key);
+    }
+    tx.delete(tables::Drafts, head);
+    Ok(work)
+}
+
+/// Expires the open uploads of the course or person now, so that their chunks go before the disk purge. Returns the work.
+pub(super) fn expire_uploads(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion) -> StoreResult<usize> {
+    let uploads = tx.store.records(tables::Uploads, &[], None, Order::Ascending, usize::MAX)?;
+    let work = uploads.len() / 10;
+    for (key, upload) in uploads {
+        if upload.course_id == at.course_id && (at.user_id.is_empty() || upload.user_id == at.user_id) {
+            let what = Some(What::UploadId(upload.upload_id.clone()));
+            schedule::at(tx, schedule::WHENEVER, &key, ScheduleRecord { what });
+            tx.put(tables::Uploads, key, &UploadRecord { expires_at_ms: 0, ..upload });
+        }
+    }
+    Ok(work)
+}
+
+/// Deletes the teams of a set. The set stays, because assignments refer to it.
+fn teams(tx: &mut Tx<'_, '_>, key: &[u8], set: TeamSetRecord) -> StoreResult<usize> {
+    let mut work = 1;
+    for table in [Table::Teams, Table::TeamsByName, Table::TeamsByMember] {
+        work += delete_prefix(tx, table, set.set_id.as_bytes())?;
+    }
+    tx.put(tables::TeamSets, key.to_vec(), &TeamSetRecord { teams: 0, ..set });
+    Ok(work)
+}
+
+/// Deletes the marks for the course's announcements that a person has read.
+fn announcement_reads(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> StoreResult<usize> {
+    let reads = tx.store.prefix(tables::AnnouncementReads, &key1(user_id), None, Order::Ascending, usize::MAX)?;
+    let work = reads.len() / 10;
+    for (key, _) in reads {
+        if tx.store.contains(tables::Announcements, &key2(course_id, &key[ID_BYTES..]))? {
+            tx.delete(tables::AnnouncementReads, key);
+        }
+    }
+    Ok(work)
+}
+
+/// Deletes all rows under a prefix, and returns their number.
+fn delete_prefix(tx: &mut Tx<'_, '_>, table: Table, prefix: &[u8]) -> StoreResult<usize> {
+    let rows = tx.store.prefix(table, prefix, None, Order::Ascending, usize::MAX)?;
+    let count = rows.len();
+    for (key, _) in rows {
+        tx.delete(table, key);
+    }
+    Ok(count)
 }
 
 /// Returns the id at a place of a key.

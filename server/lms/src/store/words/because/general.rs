@@ -8,6 +8,8 @@ refusals! {
     idempotency_key_too_long(most) TooLong: "the idempotency key has more than {most} characters",
         "use a ULID or a UUID";
     key_reused() KeyReused: "this idempotency key was used for another request", "use a new key for each request";
+    answer_deleted() WrongState: "this request was already handled, but its answer was deleted for data protection",
+        "check the result before you repeat it";
     page_of_another_list() InvalidArgument: "page_token belongs to another list", "start again with an empty one";
     bad_page_token() InvalidArgument: "page_token is not one that a list returned", "start again with an empty one";
     bad_slug(field, name) InvalidArgument: "{field} `{name}` can't be used",

@@ -1,0 +1,388 @@
+//! What erasure, the deletion of a course and `own-data` do with each table.
+//!
+//! [`POLICY`] must list every table. The tests then check each claim on a course with data in most of them.
+
+use std::collections::BTreeSet;
+
+use lectern_proto::internal::v1::{Advance, PurgeDisks, command::Body, outcome};
+use lectern_proto::v1::{self, CourseState, EnrollmentState, own_field};
+
+use crate::fixture::{Class, HOUR_MS};
+use crate::fixture_files::submit_body;
+use crate::leaks_tests::scene::Scene;
+use crate::leaks_tests::{COURSE, OF_BOB, OF_THE_BANK, OF_THE_GRADERS, OF_THE_STAFF, contains};
+use crate::requests::{files, own_records};
+use crate::rules::disk_purge;
+use crate::store::keys::key1;
+use crate::store::tables::ALL_TABLES;
+#[allow(clippy::enum_glob_use, reason = "the policy names every table")]
+use crate::store::tables::Table::{self, *};
+use crate::store::{Order, StoreExt, levels};
+
+use Export::{Derived, Listed, Separately, Unneeded, Withheld};
+use Fate::{Deleted, Kept};
+
+/// What a deletion does with the rows of a person or a course.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Fate {
+    Deleted,
+    /// The rows stay, or there are none for a person or course. They must not hold a student's text.
+    Kept,
+}
+
+/// How `own-data` covers a table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Export {
+    /// `own_records` reads it.
+    Listed,
+    /// It is exported with the record that refers to it, or by a query of its own.
+    Separately,
+    /// It is an index, or is calculated from other tables.
+    Derived,
+    /// It is secret or for the staff only. docs/data-protection.md must say so.
+    Withheld,
+    /// It is not about a student.
+    Unneeded,
+}
+
+/// Each line has the fate in an erasure with work, the fate when the course is deleted, the export, and the tables.
+const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
+    // Work.
+    (Deleted, Deleted, Listed, &[Submissions, Pledges, DraftRevisions, QuizAttempts, ExtensionRequests, Threads]),
+    (Deleted, Deleted, Listed, &[Learners, Skills, Practice, ItemsSeen, MaterialsOpened]),
+    (Deleted, Deleted, Listed, &[ThreadReads, AnnouncementReads, NotificationReads, MailSent]),
+    (Deleted, Deleted, Separately, &[Files, Chunks, Markings, LineComments, CheckedAttempts, Checks, CheckReports]),
+    (Deleted, Deleted, Derived, &[Drafts, Uploads, UploadChunks, ChunkHolds, PledgesById, Counted, NeedsGrading]),
+    (Deleted, Deleted, Derived, &[OpenQuizAttempts, RunningExams, Lessons, CheckSharers, CheckQueue]),
+    (Deleted, Deleted, Derived, &[ExtensionRequestsByUser, PendingExtensionRequests, OpenRegrades, RegradesByStudent]),
+    // Erasure empties messages in the threads of others, and keeps the accesses of an erased member of the staff.
+    (Kept, Deleted, Listed, &[ThreadMessages, Accesses]),
+    // Grades and their administration. Erasure deletes the feedback.
+    (Kept, Deleted, Listed, &[Grades, FinalGrades, Overrides, Announcements, SavedComments]),
+    (Kept, Deleted, Separately, &[Teams]),
+    (Kept, Deleted, Derived, &[GradebookRows, RemovedGrades, TeamsByName, TeamsByMember, Topics]),
+    (Kept, Deleted, Withheld, &[BulkChanges, BulkGrades, AnonymousNumbers, AnonymousPeople, OutageExtensions]),
+    (Kept, Deleted, Withheld, &[GradersOf, GradingHolds, GraderShares]),
+    // Accounts. Erasure replaces the names in `Users`, `UsersByName` and `Audit`.
+    (Deleted, Kept, Listed, &[MailPeople]),
+    (Deleted, Kept, Separately, &[Tokens, SshKeys]),
+    (Deleted, Kept, Derived, &[UsersBySis, UsersByIdentity, PendingLinks]),
+    (Deleted, Kept, Derived, &[TokensByUser, TokensByGate, SshKeysByUser]),
+    (Kept, Kept, Listed, &[Users, Enrollments, Usage, TeamSets]),
+    (Kept, Kept, Derived, &[UsersByName, EnrollmentsByUser, MailMarks]),
+    (Kept, Kept, Withheld, &[Audit]),
+    // Deletions redact recorded answers.
+    (Deleted, Kept, Derived, &[Idempotency]),
+    (Kept, Kept, Derived, &[IdempotencyByTime, Schedule]),
+    // The structure of courses.
+    (Kept, Deleted, Unneeded, &[CoursesBySlug]),
+    (Kept, Kept, Unneeded, &[Courses, Sections, Modules, Materials, MaterialsBySlug, Assignments, AssignmentsBySlug]),
+    (Kept, Kept, Unneeded, &[AssignmentCounts, AssignmentGroups, GradingPolicies, Rubrics, TeamAssignments]),
+    (Kept, Kept, Unneeded, &[Items, ItemVersions, ItemBeliefs, PracticeItems, Quizzes, Checkers, CheckerVersions]),
+    (Kept, Kept, Unneeded, &[JoinCodes, JoinCodesByHash, Terms, TermsByName]),
+    // The installation.
+    (Kept, Kept, Unneeded, &[Cluster, Outages, ReceiptKeys, Tutors, OutcomeRounds, CheckRunners, Retention]),
+    (Kept, Kept, Unneeded, &[Mailing, Gates, DiskPurge]),
+];
+
+/// Bob's texts, and the staff's texts about his work.
+fn work_of_bob() -> Vec<&'static str> {
+    let work = OF_BOB.into_iter().filter(|text| !["prompt-of-the-quiz", "bob@example.org", "sis-bob"].contains(text));
+    work.chain(["draft-of-bob", "comment-on-half-a-grade", "answer-that-waits-for-approval"]).collect()
+}
+
+fn tables(is_wanted: impl Fn(Fate, Fate, Export) -> bool) -> BTreeSet<Table> {
+    let lines = POLICY.iter().filter(|(erasure, deletion, export, _)| is_wanted(*erasure, *deletion, *export));
+    lines.flat_map(|line| line.3).copied().collect()
+}
+
+/// Returns the tables that have this text in a key or value.
+fn tables_with(class: &Class, text: &str) -> BTreeSet<Table> {
+    let has = |table: &Table| {
+        let rows = class.world.store.prefix(*table, &[], None, Order::Ascending, usize::MAX).unwrap();
+        rows.iter().any(|(key, value)| contains(key, text) || contains(value, text))
+    };
+    ALL_TABLES.iter().copied().filter(has).collect()
+}
+
+#[track_caller]
+fn assert_gone(class: &Class, texts: &[&str]) {
+    for text in texts {
+        assert_eq!(tables_with(class, text), BTreeSet::new(), "`{text}` is still stored");
+    }
+}
+
+fn erase(class: &mut Class, user: &str, with_work: bool) {
+    let request = v1::EraseUserRequest { user: user.into(), reason: "asked".into(), with_work };
+    class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
+}
+
+fn set_state(class: &mut Class, state: CourseState, with_work: bool) {
+    let (course, state) = (COURSE.into(), Some(state.into()));
+    let request = v1::UpdateCourseRequest { course, state, with_work, ..Default::default() };
+    class.world.run::<v1::UpdateCourseResponse>("root", Body::UpdateCourse(request)).unwrap();
+}
+
+fn ask(title: &str) -> Body {
+    let (course, title, body) = (COURSE.into(), title.into(), "Why?".into());
+    let visibility = v1::ThreadVisibility::Private.into();
+    Body::CreateThread(v1::CreateThreadRequest { course, title, body, visibility, ..Default::default() })
+}
+
+fn save_draft(class: &mut Class, who: &str, assignment: &str, text: &str) {
+    let (course, assignment, text) = (COURSE.into(), assignment.into(), text.into());
+    let request = v1::SaveDraftRequest { course, assignment, text, ..Default::default() };
+    class.world.run::<v1::SaveDraftResponse>(who, Body::SaveDraft(request)).unwrap();
+}
+
+/// Returns all of a person's records, and the number of pages.
+fn export(class: &Class, who: &str) -> (Vec<v1::OwnRecord>, usize) {
+    let (mut records, mut request) = (Vec::new(), v1::ListOwnRecordsRequest::default());
+    for pages in 1.. {
+        let page = class.world.ask(who, |view| own_records::list_own_records(view, &request)).unwrap();
+        records.extend(page.records);
+        request.page_token = page.next_page_token;
+        if request.page_token.is_empty() {
+            return (records, pages);
+        }
+    }
+    unreachable!()
+}
+
+/// Ada submits alone, then joins bob's team and submits for it.
+fn class_with_late_team(level: u32) -> Class {
+    let mut class = Class::new();
+    class.world.at_level(level);
+    let set = v1::CreateTeamSetRequest { course: COURSE.into(), name: "labs".into(), ..Default::default() };
+    class.world.run::<v1::CreateTeamSetResponse>("ines", Body::CreateTeamSet(set)).unwrap();
+    let sets = class.world.store.records(crate::store::tables::TeamSets, &[], None, Order::Ascending, 1).unwrap();
+    let set_id = sets[0].1.set_id.clone();
+    let lab = class.assignment("lab", 10, |settings| settings.team_set.clone_from(&set_id));
+    class.put_raw(TeamAssignments, key1(&lab), set_id.into_bytes());
+    save_draft(&mut class, "ada", "lab", "draft-of-ada-alone");
+    class.submit("ada", "lab", "words-of-ada-alone", "").unwrap();
+    let (course, team_set, members) = (COURSE.into(), "labs".into(), vec!["ada".into(), "bob".into()]);
+    let team = v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None };
+    class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
+    save_draft(&mut class, "ada", "lab", "draft-of-the-team");
+    class.submit("ada", "lab", "words-of-the-team", "").unwrap();
+    class
+}
+
+#[test]
+fn every_table_has_a_policy() {
+    for table in ALL_TABLES {
+        let lines = POLICY.iter().filter(|line| line.3.contains(table)).count();
+        assert_eq!(
+            lines, 1,
+            "Add {table:?} to POLICY. If it holds personal data, also handle it in rules/deletion and requests/own_records."
+        );
+    }
+}
+
+#[test]
+fn export_reads_the_listed_tables() {
+    use own_records::{BY_ASSIGNMENT_AND_PERSON, BY_COURSE, BY_COURSE_AND_PERSON, BY_PERSON};
+    let read = [BY_PERSON, BY_COURSE_AND_PERSON, BY_COURSE, BY_ASSIGNMENT_AND_PERSON, &[Threads, ThreadMessages]];
+    assert_eq!(BTreeSet::from_iter(read.concat()), tables(|_, _, export| export == Listed));
+}
+
+#[test]
+fn erasure_follows_the_policy() {
+    let mut class = Scene::new().class;
+    assert!(work_of_bob().iter().all(|text| !tables_with(&class, text).is_empty()));
+    erase(&mut class, "bob", true);
+    class.advance(0);
+    assert_gone(&class, &work_of_bob());
+    assert_gone(&class, &["Name of bob", "bob@example.org", "sis-bob"]);
+    let left = &tables_with(&class, &class.bob) & &tables(|erasure, _, _| erasure == Deleted);
+    assert_eq!(left, BTreeSet::new());
+}
+
+#[test]
+fn course_deletion_follows_the_policy() {
+    let mut class = Scene::new().class;
+    class.team_up();
+    class.hand_in_together("lab");
+    class.set_override("hw1", "bob", v1::OverrideSettings { extra_attempts: 1, ..Default::default() });
+    set_state(&mut class, CourseState::Completed, false);
+    set_state(&mut class, CourseState::Deleted, true);
+    class.advance(0);
+    assert_gone(&class, &work_of_bob());
+    assert_gone(&class, &["words-of-an-announcement", "feedback-that-is-hidden"]);
+    let mut left = tables(|_, deletion, _| deletion == Deleted);
+    // The other course keeps its slug.
+    left.retain(|table| class.world.store.len(*table) > usize::from(*table == CoursesBySlug));
+    assert_eq!(left, BTreeSet::new());
+}
+
+#[test]
+fn erasure_deletes_attempts_before_the_team() {
+    let mut class = class_with_late_team(levels::NEWEST);
+    erase(&mut class, "ada", true);
+    class.advance(0);
+    assert_gone(&class, &["words-of-ada-alone", "draft-of-ada-alone"]);
+    assert!(format!("{:?}", export(&class, "bob")).contains("words-of-the-team"));
+    assert_eq!(class.world.store.len(NeedsGrading), 1, "bob's part still needs a grade");
+}
+
+#[test]
+fn erasure_deletes_draft_of_solo_team() {
+    let mut class = class_with_late_team(levels::NEWEST);
+    let (course, team_set, members) = (COURSE.into(), "labs".into(), vec!["ada".into()]);
+    let team = v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None };
+    class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
+    erase(&mut class, "ada", true);
+    class.advance(0);
+    assert_gone(&class, &["draft-of-the-team"]);
+}
+
+/// Below level 10, apply must do what release 0.2.0 did.
+#[test]
+fn upgrade_completes_earlier_erasures() {
+    let mut class = class_with_late_team(levels::COMPLETE_DELETION - 1);
+    class.submit("bob", "lab", "more-words-of-the-team", "").unwrap();
+    class.assignment("essay", 10, |_| {});
+    class.submit("bob", "essay", "kept-essay-of-bob", "").unwrap();
+    erase(&mut class, "ada", true);
+    erase(&mut class, "bob", false);
+    class.advance(2 * HOUR_MS);
+    assert_eq!(tables_with(&class, "words-of-ada-alone"), [Submissions].into());
+    assert_eq!(disk_purge::requested_index(&class.world.store), Ok(0));
+    class.world.raise_to(levels::COMPLETE_DELETION);
+    class.advance(0);
+    assert_gone(&class, &["words-of-ada-alone"]);
+    assert_eq!(tables_with(&class, "kept-essay-of-bob"), [Submissions].into(), "bob was erased without his work");
+    class.advance(HOUR_MS);
+    assert_ne!(disk_purge::requested_index(&class.world.store), Ok(0));
+}
+
+/// Such a course can be deleted without `--with-work`.
+#[test]
+fn course_without_submissions_loses_threads() {
+    for level in [levels::COMPLETE_DELETION - 1, levels::COMPLETE_DELETION] {
+        let mut class = Class::new();
+        class.world.at_level(level);
+        class.assignment("hw1", 10, |_| {});
+        class.world.run_with_key("ada", "key", ask("title-of-ada"));
+        save_draft(&mut class, "ada", "hw1", "draft-of-ada");
+        set_state(&mut class, CourseState::Deleted, false);
+        class.advance(0);
+        if level < levels::COMPLETE_DELETION {
+            assert_eq!(tables_with(&class, "title-of-ada"), [Threads, Idempotency].into());
+            class.world.raise_to(levels::COMPLETE_DELETION);
+            class.advance(0);
+        }
+        assert_gone(&class, &["title-of-ada", "draft-of-ada"]);
+    }
+}
+
+#[test]
+fn erasure_redacts_recorded_answers() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    let rename = v1::UpdateUserRequest { user: "bob".into(), name: Some("Robert Roe".into()), ..Default::default() };
+    class.world.run_with_key("root", "rename", Body::UpdateUser(rename.clone()));
+    let receipt = class.world.run_with_key("ada", "submit", submit_body("hw1", "words", ""));
+    assert!(tables_with(&class, "Robert Roe").contains(&Idempotency));
+    erase(&mut class, "bob", false);
+    class.advance(0);
+    assert_gone(&class, &["Robert Roe"]);
+    let repeated = class.world.run_with_key("root", "rename", Body::UpdateUser(rename));
+    assert!(matches!(repeated.result, Some(outcome::Result::Refusal(it)) if it.reason == "WRONG_STATE"));
+    assert_eq!(class.world.run_with_key("ada", "submit", submit_body("hw1", "words", "")), receipt);
+    assert_eq!(class.world.store.len(Submissions), 1);
+}
+
+#[test]
+fn purge_starts_within_an_hour() {
+    let mut class = Class::new();
+    erase(&mut class, "bob", false);
+    class.advance(HOUR_MS - 1);
+    assert_eq!(disk_purge::requested_index(&class.world.store), Ok(0));
+    class.advance(1);
+    let index = disk_purge::requested_index(&class.world.store).unwrap();
+    assert_ne!(index, 0);
+    class.advance(5 * HOUR_MS);
+    assert_eq!(disk_purge::requested_index(&class.world.store), Ok(index), "nothing was deleted since");
+}
+
+#[test]
+fn forced_purge_waits_for_deletions() {
+    let mut class = Scene::new().class;
+    set_state(&mut class, CourseState::Completed, false);
+    set_state(&mut class, CourseState::Deleted, true);
+    let purge = Body::PurgeDisks(PurgeDisks { operator: "olga".into() });
+    let asked: v1::PurgeDisksResponse = class.world.run("", purge).unwrap();
+    while disk_purge::requested_index(&class.world.store).unwrap() < asked.index {
+        class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    }
+    assert_gone(&class, &work_of_bob());
+    assert_eq!(class.world.store.len(Chunks), 0);
+}
+
+/// Bob has left the course, and it is no longer published.
+#[test]
+fn export_covers_hidden_courses() {
+    let mut scene = Scene::new();
+    let class = &mut scene.class;
+    class.world.run::<v1::CreateThreadResponse>("ada", ask("title-of-ada")).unwrap();
+    let (course, user, state) = (COURSE.into(), "bob".into(), Some(EnrollmentState::Deleted.into()));
+    let leave = v1::UpdateEnrollmentRequest { course, user, state, ..Default::default() };
+    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(leave)).unwrap();
+    let request = v1::GetCheckRequest { course: COURSE.into(), assignment: "checked".into(), ..Default::default() };
+    let check = class.world.ask("bob", |view| crate::requests::checks::get_check(view, &request));
+    assert!(format!("{check:?}").contains("output-of-bobs-check"));
+    class.course_state(CourseState::Unpublished);
+
+    let (records, _) = export(class, "bob");
+    let text = format!("{records:?}");
+    for own in OF_BOB.into_iter().filter(|it| !["output-of-bobs-check", "prompt-of-the-quiz"].contains(it)) {
+        assert!(text.contains(own), "`{own}` is missing");
+    }
+    assert!(text.contains("draft-of-bob"));
+    for secret in [&OF_THE_STAFF[..], &OF_THE_GRADERS, &OF_THE_BANK, &["title-of-ada"]].concat() {
+        assert!(!text.contains(secret), "`{secret}` is exported");
+    }
+    let file = records.iter().flat_map(|record| &record.files).next().unwrap();
+    assert!(class.world.ask("bob", |view| files::open_file(view, &file.file_id)).is_ok());
+    assert!(class.world.ask("ada", |view| files::open_file(view, &file.file_id)).is_err());
+}
+
+#[test]
+fn export_has_posted_feedback() {
+    let mut class = Scene::new().class;
+    let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "hw1".into(), ..Default::default() };
+    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    let text = format!("{:?}", export(&class, "ada"));
+    for posted in ["feedback-that-is-hidden", "comment-on-a-hidden-mark", "file-of-hidden-feedback.txt"] {
+        assert!(text.contains(posted), "`{posted}` is missing");
+    }
+}
+
+#[test]
+fn export_has_own_and_team_drafts() {
+    let class = class_with_late_team(levels::NEWEST);
+    let [ada, bob] = ["ada", "bob"].map(|who| format!("{:?}", export(&class, who)));
+    assert!(ada.contains("draft-of-ada-alone") && ada.contains("draft-of-the-team") && ada.contains("Alpha"));
+    assert!(!bob.contains("of-ada-alone"));
+}
+
+#[test]
+fn export_splits_long_texts_into_pages() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    for letter in ["a", "b", "c", "d", "e"] {
+        class.submit("ada", "hw1", &letter.repeat(600_000), "").unwrap();
+    }
+    let (records, pages) = export(&class, "ada");
+    let submissions = records.iter().filter(|record| record.kind == "submission");
+    let attempts: Vec<_> = submissions.map(|record| record.fields[0].value.clone()).collect();
+    assert_eq!(attempts, [1, 2, 3, 4, 5].map(|attempt| Some(own_field::Value::Number(attempt))));
+    assert_eq!(pages, 4);
+    for page_token in ["zz".into(), "00".into(), crate::to_hex(&class.other_course_id)] {
+        let request = v1::ListOwnRecordsRequest { page_token };
+        let refused = class.world.ask("ada", |view| own_records::list_own_records(view, &request));
+        assert_eq!(refused, Err("INVALID_ARGUMENT".into()));
+    }
+}

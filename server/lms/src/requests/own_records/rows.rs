@@ -1,0 +1,289 @@
+//! Turns the rows of each table into exported records.
+
+use lectern_proto::internal::v1::{
+    AccessRecord, AnnouncementRecord, AssignmentRecord, DraftRevisionRecord, EnrollmentRecord, ExtensionRequestRecord,
+    FinalGradeRecord, GradeRecord, LearnerRecord, MailPersonRecord, OverrideRecord, PledgeRecord, PracticeRecord,
+    QuizAttemptRecord, SavedCommentRecord, SkillRecord, SubmissionRecord, TeamSetRecord, ThreadMessageRecord,
+    ThreadRecord, UsageRecord, UserRecord,
+};
+use lectern_proto::v1::{self, CourseState};
+
+use super::fields::Record;
+use super::{Owner, Scope, Source};
+use crate::access::context::View;
+use crate::records::{anonymous, assignment, file, grade, line_comments, submission, team};
+use crate::store::keys::{ID_BYTES, key2};
+use crate::store::refusal::Result;
+use crate::store::tables::{self, Table};
+use crate::store::{StoreExt, decode};
+
+/// The offset of the student in an access's key. The course, the day and the reader come first.
+const STUDENT_OF_ACCESS: usize = 2 * ID_BYTES + size_of::<i64>();
+
+/// Returns the records for a row. A row about somebody else has none.
+pub(super) fn export(
+    view: &View<'_>,
+    scope: &Scope,
+    source: &Source,
+    key: &[u8],
+    value: &[u8],
+) -> Result<Vec<v1::OwnRecord>> {
+    let (table, mut assignment_slug) = (source.table, "");
+    let records = match source.owner {
+        Owner::None if scope.course.course_id.is_empty() => of_account(table, key, value)?,
+        Owner::None => Vec::from_iter(of_course(view, scope, table, key, value)?),
+        Owner::Thread(number) => Vec::from_iter(message(view, number, decode(table, value)?)),
+        Owner::Assignment(index) => {
+            let assignment = &scope.assignments[index];
+            assignment_slug = &assignment.slug;
+            of_assignment(view, assignment, table, key, value)?
+        }
+    };
+    let located = |Record(record)| v1::OwnRecord {
+        course_slug: scope.course.slug.clone(),
+        course_deleted: scope.course.state() == CourseState::Deleted,
+        assignment_slug: assignment_slug.into(),
+        ..record
+    };
+    Ok(records.into_iter().map(located).collect())
+}
+
+/// Reads a value that is a time.
+fn time_of(value: &[u8]) -> Option<i64> {
+    value.try_into().ok().map(i64::from_be_bytes)
+}
+
+fn of_account(table: Table, key: &[u8], value: &[u8]) -> Result<Vec<Record>> {
+    let id = String::from_utf8_lossy(&key[ID_BYTES..]);
+    Ok(match table {
+        Table::Users => {
+            let record: UserRecord = decode(table, value)?;
+            let user = record.user.unwrap_or_default();
+            let account = Record::new("account")
+                .text("username", user.username)
+                .text("name", user.name)
+                .text("sortable_name", user.sortable_name)
+                .text("email", user.email)
+                .text("sis_user_id", user.sis_user_id)
+                .text("time_zone", user.time_zone);
+            let identities = record.identities.into_iter().map(|identity| {
+                Record::new("identity")
+                    .text("provider", identity.provider)
+                    .text("subject", identity.subject)
+                    .text("username", identity.username)
+            });
+            [account].into_iter().chain(identities).collect()
+        }
+        Table::MailPeople => {
+            let record: MailPersonRecord = decode(table, value)?;
+            let off =
+                record.off().map(|kind| Record::new("mail_off").variant("mail", kind.as_str_name(), "MAIL_KIND_"));
+            let refused = Record::new("mail_refused")
+                .text("address", &record.refused_address)
+                .text("refusal", &record.refusal)
+                .time("at", record.refused_at_ms);
+            off.chain(Some(refused).filter(|_| !record.refused_address.is_empty())).collect()
+        }
+        Table::MailSent => vec![Record::new("mail_sent").text("about", id).time("at", time_of(value))],
+        Table::NotificationReads => vec![Record::new("notification_read").text("id", id).time("at", time_of(value))],
+        Table::AnnouncementReads => vec![Record::new("announcement_read").text("id", id)],
+        Table::ThreadReads => vec![Record::new("thread_read").text("id", id)],
+        Table::ItemsSeen => vec![Record::new("question_seen").text("id", id).time("at", time_of(value))],
+        _ => Vec::new(),
+    })
+}
+
+fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[u8]) -> Result<Option<Record>> {
+    let user_id = view.actor.user_id();
+    let is_caller_at = |offset: usize| key[offset..].starts_with(user_id.as_bytes());
+    let assignment = |id: &[u8]| scope.assignments.iter().find(|it| it.assignment_id.as_bytes() == id);
+    let slug = |id: &[u8]| assignment(id).map(|it| it.slug.clone()).unwrap_or_default();
+    Ok(match table {
+        Table::Enrollments => Some(enrollment(view, &decode(table, value)?)?),
+        // Students see a final grade once the course is completed.
+        Table::FinalGrades if scope.course.state() == CourseState::Completed => {
+            let record: FinalGradeRecord = decode(table, value)?;
+            record.percent.map(|percent| Record::new("final_grade").number("hundredths_of_percent", percent))
+        }
+        Table::Usage => Some(Record::new("storage").number("bytes", decode::<UsageRecord>(table, value)?.bytes)),
+        Table::Learners => {
+            Some(Record::new("learning").number("answers", decode::<LearnerRecord>(table, value)?.answers))
+        }
+        Table::Skills => {
+            let skill: SkillRecord = decode(table, value)?;
+            let record = Record::new("skill").text("topic", skill.topic).time("answered_at", skill.answered_at_ms);
+            Some(record.number("answers", skill.answers).number("right", skill.right))
+        }
+        Table::Practice => {
+            let practice: PracticeRecord = decode(table, value)?;
+            Some(Record::new("practice").number("questions_asked", practice.number).flag("last_done", practice.done))
+        }
+        Table::SavedComments => {
+            let comment: SavedCommentRecord = decode(table, value)?;
+            Some(Record::new("saved_comment").text("text", comment.text).time("saved_at", comment.saved_at_ms))
+        }
+        Table::MaterialsOpened if is_caller_at(2 * ID_BYTES) => {
+            let material = view.store.record(tables::Materials, &key[..2 * ID_BYTES])?.unwrap_or_default();
+            Some(Record::new("material_opened").text("material", material.slug).time("at", time_of(value)))
+        }
+        Table::Accesses if is_caller_at(STUDENT_OF_ACCESS) => {
+            let (access, id) = (decode::<AccessRecord>(table, value)?, &key[STUDENT_OF_ACCESS + ID_BYTES..]);
+            let record = Record::new("read_by_staff").text("assignment", slug(id)).time("at", access.first_at_ms);
+            // The access log hides anonymous assignments from everybody.
+            Some(record).filter(|_| !assignment(id).is_some_and(anonymous::is_on))
+        }
+        Table::ExtensionRequests => {
+            let request: ExtensionRequestRecord = decode(table, value)?;
+            let assignment_slug = slug(request.assignment_id.as_bytes());
+            late_work(view, request)?.map(|record| record.text("assignment", assignment_slug))
+        }
+        Table::Announcements => {
+            let it: AnnouncementRecord = decode(table, value)?;
+            let record = Record::new("announcement").text("title", it.title).text("body", it.body);
+            Some(record.time("created_at", it.created_at_ms)).filter(|_| it.author_user_id == user_id)
+        }
+        Table::TeamSets => {
+            let set: TeamSetRecord = decode(table, value)?;
+            let team = team::team_in(view.store, &set.set_id, user_id)?;
+            team.map(|team| Record::new("team").text("team_set", set.name).text("name", team.name))
+        }
+        Table::Threads => {
+            let it: ThreadRecord = decode(table, value)?;
+            let record = Record::new("thread").number("thread", it.number).text("title", it.title);
+            let record = record.flag("anonymous", it.anonymous).time("created_at", it.created_at_ms);
+            Some(record).filter(|_| it.author_user_id == user_id)
+        }
+        _ => None,
+    })
+}
+
+fn enrollment(view: &View<'_>, enrollment: &EnrollmentRecord) -> Result<Record> {
+    let mut sections = Vec::new();
+    for id in [&enrollment.section_id].into_iter().chain(&enrollment.more_section_ids) {
+        sections.extend(view.store.record(tables::Sections, &key2(&enrollment.course_id, id))?.map(|it| it.name));
+    }
+    Ok(Record::new("enrollment")
+        .variant("role", enrollment.r#type().as_str_name(), "ENROLLMENT_TYPE_")
+        .variant("state", enrollment.state().as_str_name(), "ENROLLMENT_STATE_")
+        .text("sections", sections.join(", "))
+        .number("extra_time_percent", enrollment.extra_time_percent)
+        .time("created_at", enrollment.created_at_ms))
+}
+
+fn late_work(view: &View<'_>, request: ExtensionRequestRecord) -> Result<Option<Record>> {
+    let user_id = view.actor.user_id();
+    let is_member = request.member_user_ids.iter().any(|id| id == user_id);
+    if submission::user_of(request.submitter.as_ref()) != user_id && !is_member {
+        return Ok(None);
+    }
+    let record = Record::new("late_work_request")
+        .variant("state", request.state().as_str_name(), "EXTENSION_STATE_")
+        .time("offered_at", request.offered_at_ms)
+        .text("text", request.text)
+        .text("comment", request.comment)
+        .text("reason", request.reason)
+        .files(file::file_refs(view.store, &request.file_ids)?);
+    Ok(Some(record))
+}
+
+fn message(view: &View<'_>, thread: u64, message: ThreadMessageRecord) -> Option<Record> {
+    (message.author_user_id == view.actor.user_id()).then(|| {
+        Record::new("message")
+            .number("thread", thread)
+            .number("number", message.number)
+            .text("body", message.body)
+            .flag("hidden", !message.hidden_by_user_id.is_empty())
+            .time("created_at", message.created_at_ms)
+    })
+}
+
+fn of_assignment(
+    view: &View<'_>,
+    assignment: &AssignmentRecord,
+    table: Table,
+    key: &[u8],
+    value: &[u8],
+) -> Result<Vec<Record>> {
+    let user_id = view.actor.user_id();
+    Ok(match table {
+        Table::Submissions => {
+            let it = team::with_words(view.store, decode::<SubmissionRecord>(table, value)?)?;
+            let record = Record::new("submission")
+                .number("attempt", it.attempt)
+                .time("submitted_at", it.submitted_at_ms)
+                .flag("by_team", it.member_user_ids.len() > 1)
+                .text("text", it.text)
+                .text("comment", it.comment);
+            vec![record.files(file::file_refs(view.store, &it.file_ids)?)]
+        }
+        Table::Pledges => {
+            vec![Record::new("upload").time("started_at", decode::<PledgeRecord>(table, value)?.pledged_at_ms)]
+        }
+        Table::DraftRevisions => {
+            let it: DraftRevisionRecord = decode(table, value)?;
+            let is_own = key[ID_BYTES..].starts_with(user_id.as_bytes());
+            let record = Record::new("draft")
+                .number("revision", it.revision)
+                .flag("by_team", !is_own)
+                .time("saved_at", it.saved_at_ms)
+                .text("device", it.device_label)
+                .text("text", it.text);
+            if is_own || it.writer_user_id == user_id { vec![record] } else { Vec::new() }
+        }
+        Table::QuizAttempts => quiz_attempt(decode(table, value)?),
+        Table::Grades => posted_grade(view, assignment, &decode(table, value)?)?,
+        Table::Overrides => {
+            let it = decode::<OverrideRecord>(table, value)?.settings.unwrap_or_default();
+            let record = Record::new("extension")
+                .time("opens_at", it.unlock.and_then(|date| date.at_ms))
+                .time("due_at", it.due.and_then(|date| date.at_ms))
+                .time("closes_at", it.lock.and_then(|date| date.at_ms))
+                .number("extra_attempts", it.extra_attempts)
+                .number("extra_seconds", it.extra_seconds);
+            vec![record.flag("excused", it.excused)]
+        }
+        _ => Vec::new(),
+    })
+}
+
+/// Returns an attempt and its answers. Questions and scores follow the quiz's own rules, so they are left out.
+fn quiz_attempt(it: QuizAttemptRecord) -> Vec<Record> {
+    let attempt = Record::new("quiz_attempt")
+        .number("attempt", it.attempt)
+        .time("started_at", it.started_at_ms)
+        .time("completed_at", it.completed_at_ms);
+    let answers = (1_u32..).zip(it.questions).filter_map(|(number, question)| {
+        let answer = question.answer?;
+        let chosen: Vec<String> = answer.chosen.iter().map(u32::to_string).collect();
+        let record = Record::new("quiz_answer").number("attempt", it.attempt).number("question", number);
+        Some(record.text("chosen", chosen.join(", ")).text("text", answer.text).time("saved_at", question.saved_at_ms))
+    });
+    [attempt].into_iter().chain(answers).collect()
+}
+
+/// Returns a grade with its feedback, rubric scores and line comments, if it is posted.
+fn posted_grade(view: &View<'_>, assignment: &AssignmentRecord, stored: &GradeRecord) -> Result<Vec<Record>> {
+    if !stored.posted || !assignment::is_published(assignment) {
+        return Ok(Vec::new());
+    }
+    let grade = grade::to_proto(view.store, assignment, stored)?;
+    let mut records = vec![
+        Record::new("grade")
+            .number("attempt", grade.attempt)
+            .points("score", grade.score)
+            .points("points_deducted", grade.points_deducted)
+            .time("graded_at", grade.graded_at_ms)
+            .text("feedback", grade.feedback)
+            .files(grade.feedback_files),
+    ];
+    records.extend(grade.marks.into_iter().map(|mark| {
+        let record = Record::new("rubric_score").text("criterion", mark.criterion);
+        record.points("points", mark.points).text("comment", mark.comment)
+    }));
+    let place = line_comments::place_of(view.store, assignment, &stored.user_id, stored.attempt)?;
+    for comment in line_comments::all(view.store, &place)? {
+        let record = Record::new("line_comment").text("file", file::file_ref(view.store, &comment.file_id)?.name);
+        records.push(record.number("cell", comment.cell).number("line", comment.line).text("text", comment.text));
+    }
+    Ok(records)
+}

@@ -1,0 +1,85 @@
+//! Repeats the deletions of earlier releases once, when the cluster reaches feature level 10.
+//!
+//! Those releases kept the threads and drafts of deleted courses, and an erased person's attempts from before they joined
+//! a team. They also never purged the disks.
+
+use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord, ScheduledCleanup, schedule_record::What};
+use lectern_proto::v1::CourseState;
+
+use crate::access::context::Tx;
+use crate::access::enrollment;
+use crate::records::retention;
+use crate::rules::deletion::{self, Whose, answers};
+use crate::rules::{disk_purge, schedule};
+use crate::store::keys::{NO_ID, key1};
+use crate::store::limits::IDEMPOTENCY_MS;
+use crate::store::words::trail;
+use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
+
+/// Courses or audit entries that one step reads.
+const BATCH: usize = 200;
+
+/// Starts the cleanup.
+pub(crate) fn begin(tx: &mut Tx<'_, '_>) {
+    reschedule(tx, ScheduledCleanup::default());
+}
+
+fn reschedule(tx: &mut Tx<'_, '_>, job: ScheduledCleanup) {
+    schedule::at(tx, schedule::WHENEVER, b"cleanup", ScheduleRecord { what: Some(What::Cleanup(job)) });
+}
+
+/// Repeats the deletions of the next batch of courses or audit entries. Returns the work.
+pub(crate) fn run(tx: &mut Tx<'_, '_>, job: &ScheduledCleanup) -> StoreResult<usize> {
+    let after = Some(&*job.after_key).filter(|key| !key.is_empty());
+    let mut keys = if job.in_audit { erasures(tx, after)? } else { courses(tx, after)? };
+    let count = keys.len();
+    match keys.pop() {
+        Some(after_key) if count == BATCH => reschedule(tx, ScheduledCleanup { in_audit: job.in_audit, after_key }),
+        _ if !job.in_audit => reschedule(tx, ScheduledCleanup { in_audit: true, after_key: Vec::new() }),
+        _ => {}
+    }
+    Ok(count)
+}
+
+/// Repeats the deletions among the next courses. Returns the keys that it read.
+fn courses(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>>> {
+    let rows = tx.store.records(tables::Courses, &[], after, Order::Ascending, BATCH)?;
+    for (_, course) in &rows {
+        if course.state() == CourseState::Deleted {
+            deletion::start(tx, &Whose::Everybody { course_id: &course.course_id, with_grades: true }, true);
+            let last_entry = tx.store.records(tables::Audit, &key1(&course.course_id), None, Order::Descending, 1)?;
+            if last_entry.first().is_some_and(|(_, entry)| is_recent(tx, entry)) {
+                answers::begin(tx, "", vec![course.course_id.clone()]);
+            }
+        } else if retention::is_deleted(course) {
+            disk_purge::schedule_next(tx);
+        }
+    }
+    Ok(rows.into_iter().map(|(key, _)| key).collect())
+}
+
+/// Repeats the erasures among the next entries of the installation's audit log. Returns the keys that it read.
+fn erasures(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>>> {
+    let rows = tx.store.records(tables::Audit, &key1(NO_ID), after, Order::Ascending, BATCH)?;
+    for (_, entry) in rows.iter().filter(|(_, entry)| entry.action == "account.erase") {
+        // The subject is the pseudonym.
+        let Some(user) = lookup::user(&*tx.store, &entry.subject)?.and_then(|record| record.user) else { continue };
+        let enrollments = enrollment::of_user(&*tx.store, &user.user_id)?;
+        let course_ids: Vec<String> = enrollments.into_iter().map(|enrollment| enrollment.course_id).collect();
+        if entry.after_words == Some(trail::erased_with_work()) {
+            for course_id in &course_ids {
+                deletion::start(tx, &Whose::Person { course_id, user_id: &user.user_id }, true);
+            }
+        }
+        if is_recent(tx, entry) {
+            answers::begin(tx, &user.user_id, course_ids);
+        }
+        disk_purge::schedule_next(tx);
+    }
+    Ok(rows.into_iter().map(|(key, _)| key).collect())
+}
+
+/// Returns true if answers from the time of this entry may still be recorded.
+fn is_recent(tx: &Tx<'_, '_>, entry: &AuditRecord) -> bool {
+    entry.at_ms > tx.now_ms() - 2 * IDEMPOTENCY_MS
+}

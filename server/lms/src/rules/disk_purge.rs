@@ -1,0 +1,53 @@
+//! Decides when nodes purge deleted data from their files.
+//!
+//! Deleting a row leaves its bytes in the Raft log and in RocksDB's files. A purge rewrites those files, which is slow,
+//! so all deletions of an hour share one. The state only records the log index of the latest purge. Each node compares
+//! it with the index of its own last purge, so a node that was down catches up by itself.
+
+use lectern_proto::internal::v1::{DiskPurgeRecord, ScheduleRecord, ScheduledDiskPurge, schedule_record::What};
+
+use crate::access::context::Tx;
+use crate::rules::schedule;
+use crate::store::keys::key1;
+use crate::store::tables::{self, Table};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels};
+
+/// The key of the one record in [`tables::DiskPurge`].
+const KEY: &[u8] = b"purge";
+/// The id of a purge in the schedule. Purges of the same time are one entry.
+const SCHEDULE_ID: &[u8] = b"disk purge";
+/// A purge starts at the next multiple of this time after a deletion.
+const INTERVAL_MS: i64 = 60 * 60 * 1000;
+/// Due entries that are read to find one that is not a purge.
+const DUE_ENTRIES: usize = 4;
+
+/// Returns the log index of the latest purge, or 0 if there was none. Data deleted before it must leave all files.
+pub fn requested_index(store: &dyn Store) -> StoreResult<u64> {
+    Ok(store.record(tables::DiskPurge, KEY)?.map_or(0, |record| record.index))
+}
+
+/// Schedules a purge for the next full hour.
+pub(crate) fn schedule_next(tx: &mut Tx<'_, '_>) {
+    if tx.context.feature_level >= levels::COMPLETE_DELETION {
+        schedule_at(tx, (tx.now_ms().div_euclid(INTERVAL_MS) + 1).saturating_mul(INTERVAL_MS));
+    }
+}
+
+/// Starts a purge. While other jobs are due it waits, because they may still be deleting rows and chunks.
+pub(crate) fn run(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
+    let until = key1(tx.now_ms().saturating_add(1));
+    for (_, bytes) in tx.store.range(Table::Schedule, &[], Some(&until), Order::Ascending, DUE_ENTRIES)? {
+        let entry: ScheduleRecord = decode(Table::Schedule, &bytes)?;
+        if !matches!(entry.what, Some(What::DiskPurge(_))) {
+            schedule_at(tx, schedule::WHENEVER);
+            return Ok(());
+        }
+    }
+    let index = tx.context.index;
+    tx.put(tables::DiskPurge, KEY.to_vec(), &DiskPurgeRecord { index });
+    Ok(())
+}
+
+fn schedule_at(tx: &mut Tx<'_, '_>, time_ms: i64) {
+    schedule::at(tx, time_ms, SCHEDULE_ID, ScheduleRecord { what: Some(What::DiskPurge(ScheduledDiskPurge {})) });
+}

@@ -1,0 +1,133 @@
+use std::cell::Cell;
+
+use lectern_lms::{Change, Store as _, Table, to_hex};
+
+use super::*;
+use crate::store::{AppliedMeta, Caches, StateWrite};
+
+const SMALL: usize = 100;
+const LARGE: usize = 10_000;
+
+/// Returns bytes that don't compress, so that a search finds them in compressed files.
+fn random(seed: u8, length: usize) -> Vec<u8> {
+    let mut bytes = vec![0; length];
+    blake3::Hasher::new().update(&[seed]).finalize_xof().fill(&mut bytes);
+    bytes
+}
+
+fn open(dir: &Path) -> StateDb {
+    StateDb::open(dir, &Caches::new(8 << 20, 8 << 20)).unwrap()
+}
+
+fn write(state: &StateDb, table: Table, key: &[u8], value: Option<Vec<u8>>) {
+    let changes = vec![Change { table, key: key.to_vec(), value }];
+    state.write(&StateWrite { changes, meta: AppliedMeta::default(), members: None }).unwrap();
+}
+
+/// Returns the names of the files with the first bytes of a value, plain or in hexadecimal.
+fn files_with(dir: &Path, value: &[u8]) -> Vec<String> {
+    let needles = [value[..16].to_vec(), to_hex(&value[..16]).to_uppercase().into_bytes()];
+    let has = |path: &PathBuf| {
+        let bytes = fs::read(path).unwrap_or_default();
+        needles.iter().any(|needle| bytes.windows(needle.len()).any(|window| window == needle))
+    };
+    let paths = files(dir, |_| true).unwrap().into_iter().filter(has);
+    paths.map(|path| path.file_name().unwrap().to_string_lossy().into_owned()).collect()
+}
+
+/// The deleted key is the last of its file, so the manifest lists it. The purge starts a key range after it, which the
+/// info log records.
+#[test]
+fn purge_removes_keys_and_values() {
+    let temp = tempfile::tempdir().unwrap();
+    let state = open(temp.path());
+    let (name, text, kept) = (random(1, 16), random(2, SMALL), random(3, SMALL));
+    write(&state, Table::UsersByName, &name, Some(text.clone()));
+    state.db.compact_range_cf(state.column(TABLES), None::<&[u8]>, None::<&[u8]>);
+    write(&state, Table::Courses, b"kept", Some(kept.clone()));
+    state.db.compact_range_cf(state.column(TABLES), None::<&[u8]>, None::<&[u8]>);
+    write(&state, Table::UsersByName, &name, None);
+    assert!(files_with(temp.path(), &name).iter().any(|file| file.starts_with("MANIFEST")));
+    assert_eq!(files_with(temp.path(), &text).len(), 1);
+
+    state.purge(&|_| Ok(())).unwrap();
+    assert_eq!((files_with(temp.path(), &name), files_with(temp.path(), &text)), (vec![], vec![]));
+    assert_eq!(files_with(temp.path(), &kept).len(), 1);
+    drop(state);
+    assert_eq!(open(temp.path()).newest().get(Table::Courses, b"kept").unwrap(), Some(kept));
+}
+
+#[test]
+fn purge_copies_only_affected_blob_files() {
+    let temp = tempfile::tempdir().unwrap();
+    let state = open(temp.path());
+    // Three blob files with two chunks each. Chunk 6 is small enough for a table file.
+    let chunk = |number: u8| random(number, if number == 6 { SMALL } else { LARGE });
+    for number in 0..7 {
+        write(&state, Table::Chunks, &[number], Some(chunk(number)));
+        if number % 2 == 1 {
+            state.sync().unwrap();
+        }
+    }
+    state.sync().unwrap();
+    for number in [2, 6] {
+        assert_eq!(files_with(temp.path(), &chunk(number)).len(), 1);
+        write(&state, Table::Chunks, &[number], None);
+    }
+    let copied = Cell::new(0);
+    let pace = |bytes| {
+        copied.set(copied.get() + bytes);
+        Ok(())
+    };
+    state.purge(&pace).unwrap();
+    assert_eq!(copied.get(), LARGE);
+    drop(state);
+    let state = open(temp.path());
+    for number in 0..7 {
+        let is_kept = ![2, 6].contains(&number);
+        assert_eq!(files_with(temp.path(), &chunk(number)).len(), usize::from(is_kept), "chunk {number}");
+        assert_eq!(state.newest().get(Table::Chunks, &[number]).unwrap(), is_kept.then(|| chunk(number)));
+    }
+}
+
+/// A compaction would keep the old value for the reader.
+#[test]
+fn purge_waits_for_older_readers() {
+    let temp = tempfile::tempdir().unwrap();
+    let state = open(temp.path());
+    let text = random(1, SMALL);
+    write(&state, Table::Users, b"ada", Some(text.clone()));
+    let reader = Cell::new(Some(state.read()));
+    write(&state, Table::Users, b"ada", None);
+    let polls = Cell::new(0);
+    let pace = |_| {
+        polls.set(polls.get() + 1);
+        if polls.get() == 5 {
+            drop(reader.take());
+        }
+        Ok(())
+    };
+    state.purge(&pace).unwrap();
+    assert_eq!(files_with(temp.path(), &text), [""; 0]);
+}
+
+#[test]
+fn interrupted_purge_can_be_repeated() {
+    for steps in 0..8 {
+        let temp = tempfile::tempdir().unwrap();
+        let state = open(temp.path());
+        for number in 0..3 {
+            write(&state, Table::Chunks, &[number], Some(random(number, LARGE)));
+        }
+        state.sync().unwrap();
+        write(&state, Table::Chunks, &[1], None);
+        let left = Cell::new(steps);
+        let pace = |_| if left.replace(left.get() - 1) > 0 { Ok(()) } else { Err(PurgeError::Interrupted) };
+        assert!(matches!(state.purge(&pace), Err(PurgeError::Interrupted)));
+        drop(state);
+        let state = open(temp.path());
+        state.purge(&|_| Ok(())).unwrap();
+        assert_eq!(files_with(temp.path(), &random(1, LARGE)), [""; 0], "after {steps} steps");
+        assert_eq!(state.newest().get(Table::Chunks, &[2]).unwrap(), Some(random(2, LARGE)));
+    }
+}

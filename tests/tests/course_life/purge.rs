@@ -1,0 +1,164 @@
+//! Deleted text must leave every file of every node and runner.
+//!
+//! RocksDB and the search index compress their files, and a search can miss compressed text. So each text here is random,
+//! which compression leaves as it is, and any 12 bytes of it count as a hit. Two controls show that the search works: it
+//! must find each text before the deletion, and a classmate's texts in the rewritten files afterwards.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use lectern_tests::cluster::PATIENCE;
+use lectern_tests::program::Person;
+use lectern_tests::runners::Runners;
+use lectern_tests::{Class, wait};
+use memchr::memmem::Finder;
+
+const AUTOGRADER: &str = r#"#!/bin/bash
+echo "{\"tests\": [{\"name\": \"a\", \"score\": 1, \"max_score\": 1, \"output\": \"$(rev submission/small)\"}]}" \
+  > results/results.json
+"#;
+
+/// Returns a random word of 36 characters for a name.
+fn word(name: &str) -> String {
+    format!("w{}", &blake3::hash(name.as_bytes()).to_hex()[..35])
+}
+
+/// Returns the files under a folder that have a part of the word.
+fn files_with(folder: &Path, word: &str) -> Vec<PathBuf> {
+    let parts: Vec<Finder<'_>> = word.as_bytes().chunks(12).map(Finder::new).collect();
+    let mut found = Vec::new();
+    // A running node deletes files at any time.
+    for path in fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()) {
+        if path.is_dir() {
+            found.extend(files_with(&path, word));
+        } else if fs::read(&path).is_ok_and(|bytes| parts.iter().any(|part| part.find(&bytes).is_some())) {
+            found.push(path);
+        }
+    }
+    found
+}
+
+/// Returns the folders of a node, such as `log`, that have a part of the word.
+fn folders_with(class: &Class, node: u32, word: &str) -> BTreeSet<String> {
+    let root = class.cluster.data_dir(node);
+    let top = |path: PathBuf| path.strip_prefix(&root).ok()?.iter().next()?.to_str().map(str::to_owned);
+    files_with(&root, word).into_iter().filter_map(top).collect()
+}
+
+#[track_caller]
+fn assert_gone(folder: &Path, words: &[String]) {
+    for word in words {
+        assert_eq!(files_with(folder, word), [] as [PathBuf; 0], "{word} of {words:?}");
+    }
+}
+
+/// A student whose username, name and texts are random words.
+struct Student {
+    username: String,
+    /// The words that the search index stores. It keeps titles only as terms, in the same segments.
+    searchable: Vec<String>,
+    /// All words.
+    words: Vec<String>,
+}
+
+impl Student {
+    fn new(class: &Class, seed: &str) -> Self {
+        let [username, name, text, small, large, draft, title, question, reply] =
+            ["username", "name", "text", "small", "large", "draft", "title", "question", "reply"]
+                .map(|part| word(&format!("{seed} {part}")));
+        let person: Person = class.cluster.account(&class.admin, &username, &name).with("lectern-student");
+        class.instructor.run(&["roster", "add", "cs101", &username]).ok();
+        // A small file is stored in a table file, a large one in a blob file.
+        class.file(&format!("{seed}/small"), &small);
+        let filler: String = (0..200).map(|line| word(&format!("{seed} {line}")) + "\n").collect();
+        class.file(&format!("{seed}/large"), format!("{large}\n{filler}"));
+        person.run(&["submit", "cs101/hw1", class.cluster.path(seed).to_str().expect("UTF-8")]).ok();
+        person.run_with_input(&["submit", "cs101/essay", "--text", "-"], &text).ok();
+        person.run(&["draft", "save", "cs101/essay", &class.file(&format!("{seed}.md"), &draft)]).ok();
+        person.run(&["thread", "ask", "cs101", "--title", &title, "--body", &question]).ok();
+        person.run(&["thread", "reply", "cs101/1", "--body", &reply]).ok();
+        let output: String = small.chars().rev().collect();
+        wait::until("the check", PATIENCE, || {
+            person.run(&["check", "show", "cs101/hw1"]).stdout.contains(&output).then_some(())
+        });
+        let searchable = vec![question, reply];
+        let words = [&[username.clone(), name, text, small, large, draft, title, output][..], &searchable].concat();
+        Self { username, searchable, words }
+    }
+
+    /// Waits until the search finds every word in the node's state, and those of threads in its index.
+    fn await_on_disk(&self, class: &Class, node: u32, also_in: &[&str]) {
+        for word in &self.words {
+            let index = self.searchable.contains(word).then_some("search");
+            let expected: Vec<&str> = also_in.iter().copied().chain(["state"]).chain(index).collect();
+            wait::until_told(&format!("{word} on node {node}"), PATIENCE, || {
+                let found = folders_with(class, node, word);
+                if expected.iter().all(|folder| found.contains(*folder)) { Ok(()) } else { Err(format!("{found:?}")) }
+            });
+        }
+    }
+}
+
+fn is_purged(class: &Class, node: u32) -> bool {
+    class.cluster.data_dir(node).join("last-purge").exists()
+}
+
+#[test]
+fn purge_removes_deleted_text_from_all_files() {
+    let mut class = Class::on(3);
+    class.assignment("hw1", &[]);
+    class.assignment("essay", &[]);
+    class.file("tests/run_autograder", AUTOGRADER);
+    let runners = Runners::connect(&class);
+    class.instructor.run(&["checker", "set", "cs101/hw1", class.cluster.path("tests").to_str().expect("UTF-8")]).ok();
+    let runner = runners.start(&class, "runner");
+    class.student.run(&["thread", "ask", "cs101", "--title", "Room?", "--body", "Where do we meet?"]).ok();
+    let (erased, classmate) = (Student::new(&class, "erased"), Student::new(&class, "classmate"));
+    // A runner keeps no work after a check.
+    assert_gone(&runners.path("runner"), &erased.words);
+    runner.terminate();
+
+    // A restart writes everything to table and blob files.
+    class.cluster.await_caught_up();
+    for node in 1..=3 {
+        class.cluster.terminate(node);
+    }
+    class.cluster.start_all();
+    for node in 1..=3 {
+        erased.await_on_disk(&class, node, &["log"]);
+    }
+
+    // Node 3 misses the erasure and the purge. It also has the rest of a snapshot that it never installed.
+    class.cluster.terminate(3);
+    let partial = class.cluster.data_dir(3).join("staging/partial");
+    fs::create_dir_all(&partial).expect("writable");
+    fs::write(partial.join("000001.blob"), erased.words.concat()).expect("writable");
+    class.cluster.await_leader();
+    class.admin.run(&["account", "erase", &erased.username, "--with-work", "--reason", "asked", "--yes"]).ok();
+    assert_ne!(class.cluster.monitor().run(&["purge"]).code, 0, "only operators may purge");
+    let unfinished = class.cluster.operate(&["purge"]);
+    let error = unfinished.refused(4, "NOT_YET").to_string();
+    assert!(error.contains("(node 3: does not answer)"), "{error}");
+    for node in [1, 2] {
+        assert_gone(&class.cluster.data_dir(node), &erased.words);
+        classmate.await_on_disk(&class, node, &[]);
+    }
+    class.cluster.start_node(3);
+    wait::until("the purge of node 3", PATIENCE, || is_purged(&class, 3).then_some(()));
+    assert_gone(&class.cluster.data_dir(3), &erased.words);
+    classmate.await_on_disk(&class, 3, &[]);
+    let download = class.cluster.path("download");
+    let args = ["submission", "fetch", "cs101/hw1", "--dir", download.to_str().expect("UTF-8")];
+    class.instructor.run(&args).ok();
+    assert_eq!(files_with(&download, &word("classmate large")).len(), 1, "the rewritten file is intact");
+
+    // Deleting the course takes the classmate's work, but not their account.
+    class.instructor.run(&["course", "complete", "cs101"]).ok();
+    class.admin.run(&["course", "delete", "cs101", "--with-work", "--yes"]).ok();
+    assert_eq!(class.cluster.operate(&["purge"]).json()["done"], true);
+    for node in 1..=3 {
+        assert_gone(&class.cluster.data_dir(node), &classmate.words[2..]);
+    }
+    class.cluster.assert_none_stopped();
+}

@@ -1,0 +1,65 @@
+//! `purge`: makes all nodes remove deleted data from their files, and waits for them.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use lectern_cli::cluster::Cluster;
+use lectern_cli::{Error, Result, Session, output, text};
+use lectern_proto::v1::PurgeDisksRequest;
+use serde_json::json;
+
+use crate::orders::told;
+
+/// The time between two checks of the progress.
+const POLL: Duration = Duration::from_millis(200);
+/// The time that a silent node gets to answer again, once all others are done.
+const SILENCE: Duration = Duration::from_secs(5);
+/// The step of a node that does not answer.
+const SILENT: &str = "does not answer";
+
+/// Starts a purge, and waits until every node has finished it.
+pub async fn run(within: Duration, session: &Session) -> Result<()> {
+    let index = told(session.client().call(PurgeDisksRequest {}).await, session).await?.index;
+    let (started, mut last_busy) = (Instant::now(), Instant::now());
+    // The step of each node; `None` once it is done.
+    let mut steps: BTreeMap<u64, Option<String>> = BTreeMap::new();
+    loop {
+        match Cluster::look(session.client()).await {
+            Ok(cluster) => update(&mut steps, &cluster, index),
+            Err(error) if error.is_transient() => {}
+            Err(error) => return Err(error),
+        }
+        let pending: Vec<_> = steps.iter().filter_map(|(node, step)| Some((node, step.as_deref()?))).collect();
+        if pending.is_empty() && !steps.is_empty() {
+            let value = json!({"index": index, "nodes": steps.keys().collect::<Vec<_>>(), "done": true});
+            return session.show(value, || "All nodes have purged deleted data from their files.".to_owned());
+        }
+        if pending.iter().any(|(_, step)| *step != SILENT && !step.starts_with("failed")) {
+            last_busy = Instant::now();
+        }
+        if started.elapsed() >= within || last_busy.elapsed() >= SILENCE {
+            let lines: Vec<String> = pending.iter().map(|(node, step)| format!("node {node}: {step}")).collect();
+            let lines = if lines.is_empty() { "no node answers".to_owned() } else { lines.join("; ") };
+            return Err(Error::not_done("NOT_YET", format!("the purge is not finished ({lines})"))
+                .advised("each node continues by itself; `lectern-monitor status --json` shows its progress"));
+        }
+        tokio::time::sleep(POLL).await;
+    }
+}
+
+/// Records the step of each node, and reports changes to a person who is watching.
+fn update(steps: &mut BTreeMap<u64, Option<String>>, cluster: &Cluster, index: u64) {
+    for (&node, member) in &cluster.nodes {
+        let purge = member.status.purge.clone().unwrap_or_default();
+        let is_done = purge.purged_index >= index || steps.get(&node) == Some(&None);
+        let step = (!is_done).then(|| match &*purge.step {
+            _ if !member.reachable => SILENT.to_owned(),
+            "" => "waiting to start".to_owned(),
+            step => text::clean(step),
+        });
+        if steps.get(&node) != Some(&step) && output::is_watched() {
+            output::note(&format!("node {node}: {}", step.as_deref().unwrap_or("done")));
+        }
+        steps.insert(node, step);
+    }
+}
