@@ -57,6 +57,9 @@ pub const MAX_FILE_BYTES: u64 = 100 * 1024 * 1024;
 /// The largest number of files of one upload.
 pub const MAX_FILES: usize = 500;
 
+/// The maximum size of all files of one upload, in bytes.
+pub const MAX_UPLOAD_BYTES: u64 = 1024 * 1024 * 1024;
+
 /// The largest request, in bytes: what is longer goes through an upload.
 pub const MAX_REQUEST_BYTES: usize = 4 * 1024 * 1024;
 

@@ -4,14 +4,14 @@
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, Read as _};
-use std::os::fd::OwnedFd;
+use std::os::fd::{AsRawFd as _, OwnedFd};
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::Path;
 
 use rustix::fs::{AtFlags, Dir, FileType, Mode, OFlags, ResolveFlags, fstat, openat2, readlinkat, statat};
+use rustix::io::Errno;
 
-/// Levels of folders that are looked at.
-const MOST_LEVELS: usize = 100;
+use crate::limits::{MAX_DEPTH, MOST_FILES};
 
 /// A folder that is open.
 #[derive(Debug)]
@@ -37,6 +37,8 @@ pub struct Size {
     pub bytes: u64,
     /// Files, folders and links.
     pub files: u64,
+    /// Whether folders are nested deeper than the limit, or a path is too long to open.
+    pub is_too_deep: bool,
 }
 
 /// The rules for looking up names: below the folder, through no link, and on the same file system.
@@ -96,7 +98,7 @@ impl Folder {
             let stat = match statat(&self.0, &name, AtFlags::SYMLINK_NOFOLLOW) {
                 Ok(stat) => stat,
                 // A program deleted it meanwhile.
-                Err(rustix::io::Errno::NOENT) => continue,
+                Err(Errno::NOENT) => continue,
                 Err(error) => return Err(error.into()),
             };
             let size = u64::try_from(stat.st_blocks).unwrap_or_default() * 512;
@@ -111,34 +113,46 @@ impl Folder {
         Ok(OsStr::from_bytes(readlinkat(&self.0, name, Vec::new())?.to_bytes()).to_owned())
     }
 
-    /// Adds up what is in the folder. Folders in too many levels count as more than any limit.
+    /// Adds up the contents of the folder. Stops early if there are too many files, or if they are nested too deeply.
     pub fn size(&self) -> io::Result<Size> {
-        self.size_at(0)
-    }
-
-    fn size_at(&self, level: usize) -> io::Result<Size> {
-        if level > MOST_LEVELS {
-            return Ok(Size { bytes: u64::MAX, files: u64::MAX });
-        }
         let mut size = Size::default();
-        for entry in self.entries()? {
-            let mut own = Size { bytes: entry.size, files: 1 };
-            if entry.kind == FileType::Directory {
-                // A folder that was deleted meanwhile takes no space.
-                let inside = self.folder(&entry.name).and_then(|folder| folder.size_at(level + 1));
-                own = own.and(inside.unwrap_or_default());
-            }
-            size = size.and(own);
-        }
+        self.add_size(Path::new("."), 0, &mut size)?;
         Ok(size)
     }
-}
 
-impl Size {
-    /// Adds two sizes.
-    #[must_use]
-    pub fn and(self, other: Self) -> Self {
-        Self { bytes: self.bytes.saturating_add(other.bytes), files: self.files.saturating_add(other.files) }
+    /// Adds a subfolder to `size`. Keeps only one folder open, so that a deep tree can't use up file descriptors.
+    fn add_size(&self, path: &Path, depth: usize, size: &mut Size) -> io::Result<()> {
+        let entries = self.folder(path.as_os_str())?.entries()?;
+        for entry in entries {
+            if size.is_too_deep || size.files > MOST_FILES {
+                break;
+            }
+            size.bytes = size.bytes.saturating_add(entry.size);
+            size.files += 1;
+            if entry.kind != FileType::Directory {
+                continue;
+            }
+            if depth == MAX_DEPTH {
+                size.is_too_deep = true;
+                break;
+            }
+            let path = path.join(&entry.name);
+            let mut added = self.add_size(&path, depth + 1, size);
+            if added.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::PermissionDenied) {
+                added = self.unlock(&path, entry.mode).and_then(|()| self.add_size(&path, depth + 1, size));
+            }
+            // Other errors mean that a running program has deleted or replaced the folder.
+            size.is_too_deep |= added.is_err_and(|error| Errno::from_io_error(&error) == Some(Errno::NAMETOOLONG));
+        }
+        Ok(())
+    }
+
+    /// Lets the owner list a subfolder again. Otherwise `chmod 0` would hide files from a runner that is not root.
+    fn unlock(&self, path: &Path, mode: u32) -> io::Result<()> {
+        let flags = OFlags::PATH | OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+        let folder = openat2(&self.0, path, flags, Mode::empty(), BENEATH)?;
+        let opened = format!("/proc/self/fd/{}", folder.as_raw_fd());
+        Ok(rustix::fs::chmod(opened, Mode::from_raw_mode(mode | 0o500))?)
     }
 }
 
@@ -170,9 +184,23 @@ mod tests {
     }
 
     #[test]
-    fn a_tower_of_folders_is_larger_than_any_limit() {
+    fn size_stops_at_max_depth() {
         let home = tempfile::tempdir().unwrap();
-        fs::create_dir_all(home.path().join("d/".repeat(MOST_LEVELS + 5))).unwrap();
-        assert_eq!(Folder::open(home.path()).unwrap().size().unwrap().files, u64::MAX);
+        let size = || Folder::open(home.path()).unwrap().size().unwrap();
+        fs::create_dir_all(home.path().join("d/".repeat(MAX_DEPTH))).unwrap();
+        assert_eq!((size().files, size().is_too_deep), (MAX_DEPTH as u64, false));
+        fs::create_dir_all(home.path().join("d/".repeat(MAX_DEPTH + 50))).unwrap();
+        assert_eq!((size().files, size().is_too_deep), (MAX_DEPTH as u64 + 1, true));
+    }
+
+    #[test]
+    fn overlong_path_is_too_deep() {
+        let home = tempfile::tempdir().unwrap();
+        let (mut folder, name) = (Folder::open(home.path()).unwrap(), "n".repeat(255));
+        for _ in 0..20 {
+            rustix::fs::mkdirat(&folder.0, &name, Mode::RWXU).unwrap();
+            folder = folder.folder(name.as_ref()).unwrap();
+        }
+        assert!(Folder::open(home.path()).unwrap().size().unwrap().is_too_deep);
     }
 }

@@ -4,7 +4,8 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use lectern_cli::packed::{is_of_the_system, name_of};
+use lectern_cli::bundle::MAX_FILES;
+use lectern_cli::packed::{check_size, is_of_the_system, name_of};
 use lectern_cli::{Error, Result};
 use rustix::fs::FileType;
 use zip::ZipArchive;
@@ -12,13 +13,12 @@ use zip::ZipArchive;
 use crate::State;
 use crate::beneath::Folder;
 use crate::contracts::Contract;
+use crate::limits::MAX_DEPTH;
 use crate::state::Scratch;
 use crate::tools::Needs;
 
 /// The largest size that a bundle may unpack to.
 const MOST_BYTES: u64 = 2 << 30;
-/// The files that it may have.
-const MOST_FILES: usize = 50_000;
 /// The largest script that is looked into.
 const MOST_OF_A_SCRIPT: u64 = 1 << 20;
 
@@ -99,11 +99,11 @@ fn hash(folder: &Folder, path: &str, digest: &mut blake3::Hasher, starts_student
         match entry.kind {
             FileType::Directory => hash(&folder.folder(&entry.name)?, &path, digest, starts_students)?,
             FileType::RegularFile => {
-                let mut content = Vec::new();
-                folder.file(&entry.name)?.read_to_end(&mut content)?;
-                digest.update(blake3::hash(&content).as_bytes());
-                *starts_students |= content.len() as u64 <= MOST_OF_A_SCRIPT
-                    && String::from_utf8_lossy(&content).contains("lectern-check student");
+                let (mut file, mut head) = (folder.file(&entry.name)?, Vec::new());
+                file.by_ref().take(MOST_OF_A_SCRIPT + 1).read_to_end(&mut head)?;
+                digest.update(blake3::Hasher::new().update(&head).update_reader(file)?.finalize().as_bytes());
+                *starts_students |= head.len() as u64 <= MOST_OF_A_SCRIPT
+                    && String::from_utf8_lossy(&head).contains("lectern-check student");
             }
             FileType::Symlink => drop(digest.update(folder.link(&entry.name)?.as_encoded_bytes())),
             _ => {}
@@ -117,9 +117,7 @@ fn unpack(zip: &Path, into: &Path, state: &State) -> Result<()> {
     let trouble = |why: String| Error::local_file(format!("{} cannot be unpacked: {why}", zip.display()));
     let file = File::open(zip).map_err(|error| Error::io(zip, error))?;
     let mut archive = ZipArchive::new(file).map_err(|error| trouble(error.to_string()))?;
-    if archive.len() > MOST_FILES {
-        return Err(trouble(format!("it has more than {MOST_FILES} files")));
-    }
+    check_size(&mut archive, MAX_FILES).map_err(trouble)?;
     let mut left = MOST_BYTES;
     for at in 0..archive.len() {
         let entry = archive.by_index(at).map_err(|error| trouble(error.to_string()))?;
@@ -130,15 +128,16 @@ fn unpack(zip: &Path, into: &Path, state: &State) -> Result<()> {
         if name.split('/').any(|part| matches!(part, "" | "." | "..")) || name.contains('\0') {
             return Err(trouble(format!("`{name}` is not a path inside it")));
         }
+        if name.matches('/').count() > MAX_DEPTH {
+            return Err(trouble(format!("it has folders over {MAX_DEPTH} levels deep")));
+        }
         let is_program = entry.unix_mode().is_some_and(|mode| mode & 0o100 != 0);
         let path = into.join(&name);
         if let Some(folder) = path.parent() {
             fs::create_dir_all(folder).map_err(|error| Error::io(folder, error))?;
         }
-        let mut content = Vec::new();
-        entry.take(left + 1).read_to_end(&mut content).map_err(|error| trouble(format!("{name}: {error}")))?;
-        left = left.checked_sub(content.len() as u64).ok_or_else(|| trouble("it unpacks to over 2 GiB".into()))?;
-        state.write(&path, &content, is_program)?;
+        let written = state.write_from(&path, entry.take(left + 1), is_program)?;
+        left = left.checked_sub(written).ok_or_else(|| trouble("it unpacks to over 2 GiB".into()))?;
     }
     Ok(())
 }

@@ -10,6 +10,7 @@ use lectern_cli::{Error, Result};
 use crate::beneath::Folder;
 use crate::environment::{Environment, PATH, variables};
 use crate::limits::LONGEST;
+use crate::machine::try_sandbox;
 use crate::process::{Ended, Program, Users};
 use crate::sandbox::{Mount, Sandbox};
 use crate::state::Scratch;
@@ -25,6 +26,9 @@ const OVERRIDES: &str = "/run/lectern/overrides";
 /// Makes pip and npm fail at once without network, and lets pip accept packages that are installed.
 const OFFLINE: [(&str, &str); 3] =
     [("PIP_RETRIES", "0"), ("PIP_BREAK_SYSTEM_PACKAGES", "1"), ("npm_config_fetch_retries", "0")];
+
+/// A machine with less free disk space counts as faulty: it can't store one file of the largest size.
+const MIN_FREE_BYTES: u64 = 100 << 20;
 
 /// Runs checks on this machine.
 #[derive(Debug)]
@@ -92,6 +96,16 @@ impl Runner {
     /// Opens the environment of a bundle. The first time, this runs its `setup.sh`.
     pub fn environment(&self, bundle: &Bundle) -> Result<Environment> {
         Environment::open(bundle, &self.state, &self.system, &self.machine)
+    }
+
+    /// Tests the machine with a program of the runner's own. No submission or checker can affect the result.
+    pub fn self_test(&self) -> Result<()> {
+        let runs = self.state.path("runs");
+        let disk = rustix::fs::statvfs(&runs).map_err(|error| Error::io(&runs, error.into()))?;
+        if disk.f_bavail.saturating_mul(disk.f_frsize) < MIN_FREE_BYTES {
+            return Err(Error::local_file(format!("the disk has less than {} MiB free", MIN_FREE_BYTES >> 20)));
+        }
+        try_sandbox(&self.machine, &self.state, &self.system)
     }
 
     /// Checks a submission. An error means that nothing was found out, and that another runner may do better.

@@ -24,6 +24,8 @@ pub struct Limits {
 pub const LONGEST: Duration = Duration::from_mins(10);
 /// The files that a run may write.
 pub const MOST_FILES: u64 = 100_000;
+/// The maximum nesting of folders. The cluster's limit on names keeps submissions below 200 levels.
+pub const MAX_DEPTH: usize = 256;
 
 impl Default for Limits {
     fn default() -> Self {
@@ -60,6 +62,8 @@ pub enum Reached {
     Processes,
     /// The size of a file, of all files, or their number.
     Files,
+    /// The nesting of folders, or the length of a path.
+    Depth,
 }
 
 impl Reached {
@@ -88,7 +92,7 @@ impl Reached {
             Self::Wall(_) => "wall",
             Self::Memory => "memory",
             Self::Processes => "processes",
-            Self::Files => "files",
+            Self::Files | Self::Depth => "files",
         }
     }
 }
@@ -101,6 +105,9 @@ impl fmt::Display for Reached {
             Self::Memory => f.write_str("Stopped because it needed too much memory."),
             Self::Processes => f.write_str("Stopped because it started too many processes."),
             Self::Files => f.write_str("Stopped because it wrote too much to files."),
+            Self::Depth => {
+                write!(f, "Stopped because it created folders over {MAX_DEPTH} levels deep, or a path over 4 KiB.")
+            }
         }
     }
 }

@@ -64,7 +64,8 @@ impl Machine {
 pub fn findings(state: &Path, system: &System) -> Vec<Finding> {
     let mut all = vec![bubblewrap().0, helpers()];
     let tried = if all.iter().all(|finding| finding.is_there) {
-        Machine::find().and_then(|machine| try_sandbox(&machine, state, system)).map_err(|error| error.to_string())
+        let tried = Machine::find().and_then(|machine| try_sandbox(&machine, &State::open(state)?, system));
+        tried.map_err(|error| error.to_string())
     } else {
         Err("it needs the programs above".into())
     };
@@ -136,15 +137,14 @@ fn helpers() -> Finding {
 }
 
 /// Runs a program in a sandbox, with an overlay as checks have it.
-fn try_sandbox(machine: &Machine, state: &Path, system: &System) -> Result<()> {
-    let state = State::open(state)?;
+pub(crate) fn try_sandbox(machine: &Machine, state: &State, system: &System) -> Result<()> {
     let scratch = state.scratch()?;
     let folders = ["lower", "upper", "work"].map(|name| scratch.path().join(name));
     for folder in &folders {
         state.folder(folder)?;
     }
     let [lower, upper, work] = folders;
-    let parts = system.parts(&state)?;
+    let parts = system.parts(state)?;
     let mut mounts = parts.links;
     mounts.extend(parts.folders.into_iter().map(|(from, at)| Mount::ReadOnly { from, at }));
     mounts.push(Mount::Layers { lower: vec![lower], upper: Some((upper.clone(), work)), at: "/autograder".into() });

@@ -226,7 +226,7 @@ fn watch(child: &mut Child, limits: &Limits, written: &Path, group: Option<&Grou
         if limits.memory != u64::MAX && usage.exceeds_memory(limits.memory) {
             return Ok(Some(Reached::Memory));
         }
-        if counted.elapsed() > COUNT {
+        if limits.disk != u64::MAX && counted.elapsed() > COUNT {
             if let Some(reached) = too_large(files.size()?, limits) {
                 return Ok(Some(reached));
             }
@@ -236,8 +236,10 @@ fn watch(child: &mut Child, limits: &Limits, written: &Path, group: Option<&Grou
 }
 
 fn too_large(size: Size, limits: &Limits) -> Option<Reached> {
-    let is_limited = limits.disk != u64::MAX;
-    (is_limited && (size.bytes > limits.disk || size.files > MOST_FILES)).then_some(Reached::Files)
+    if size.is_too_deep {
+        return Some(Reached::Depth);
+    }
+    (size.bytes > limits.disk || size.files > MOST_FILES).then_some(Reached::Files)
 }
 
 /// Ends the process and its sandbox, if it still runs.

@@ -2,7 +2,7 @@
 
 use std::ffi::OsStr;
 use std::fs::{self, DirBuilder, File, Permissions};
-use std::io;
+use std::io::{self, Read};
 use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _, lchown, symlink};
 use std::path::{Path, PathBuf};
@@ -14,6 +14,7 @@ use rustix::fs::FileType;
 use ulid::Ulid;
 
 use crate::beneath::Folder;
+use crate::limits::{MAX_DEPTH, MOST_FILES};
 use crate::process::FIRST_USER;
 
 /// The largest folder that is copied.
@@ -96,9 +97,18 @@ impl State {
 
     /// Writes a file that programs in a sandbox own.
     pub fn write(&self, path: &Path, content: &[u8], is_program: bool) -> Result<()> {
-        let mode = Permissions::from_mode(if is_program { 0o755 } else { 0o644 });
-        let written = fs::write(path, content).and_then(|()| fs::set_permissions(path, mode));
-        written.and_then(|()| self.own(path)).map_err(|error| Error::io(path, error))
+        self.write_from(path, content, is_program).map(drop)
+    }
+
+    /// Like [`State::write`], but streams the content. Returns the number of bytes written.
+    pub fn write_from(&self, path: &Path, mut content: impl Read, is_program: bool) -> Result<u64> {
+        let mut write = || -> io::Result<u64> {
+            let written = io::copy(&mut content, &mut File::create(path)?)?;
+            fs::set_permissions(path, Permissions::from_mode(if is_program { 0o755 } else { 0o644 }))?;
+            self.own(path)?;
+            Ok(written)
+        };
+        write().map_err(|error| Error::io(path, error))
     }
 
     fn own(&self, path: &Path) -> io::Result<()> {
@@ -108,12 +118,20 @@ impl State {
     /// Gives a folder with everything in it to the users of sandboxes: what user 7 of a setup owned belongs to user 7 again.
     /// Nothing may run in it.
     pub fn give(&self, path: &Path) -> io::Result<()> {
+        self.give_at(path, 0)
+    }
+
+    fn give_at(&self, path: &Path, depth: usize) -> io::Result<()> {
         let Some(first) = self.owner else { return Ok(()) };
+        // The environment has the bundle one level down, and its files one level below their folders.
+        if depth > MAX_DEPTH + 2 {
+            return Err(io::Error::other(format!("it has folders over {MAX_DEPTH} levels deep")));
+        }
         let found = fs::symlink_metadata(path)?;
         let moved = |id: u32| Some(if id < first { id + first } else { id });
         if found.is_dir() {
             for entry in fs::read_dir(path)? {
-                self.give(&entry?.path())?;
+                self.give_at(&entry?.path(), depth + 1)?;
             }
         }
         lchown(path, moved(found.uid()), moved(found.gid()))
@@ -124,8 +142,14 @@ impl State {
     pub fn copy(&self, from: &Path, to: &Path, replace: bool, without: &[&str]) -> Result<()> {
         let trouble = |error| Error::io(from, error);
         let folder = Folder::open(from).map_err(trouble)?;
-        if folder.size().map_err(trouble)?.bytes > MOST_BYTES {
-            return Err(Error::local_file(format!("{} is larger than 2 GiB or too deep", from.display())));
+        let size = folder.size().map_err(trouble)?;
+        let refuse = |why: String| Err(Error::local_file(format!("{} {why}", from.display())));
+        if size.is_too_deep {
+            return refuse(format!("has folders over {MAX_DEPTH} levels deep, or a path over 4 KiB"));
+        } else if size.files > MOST_FILES {
+            return refuse(format!("has more than {MOST_FILES} files and folders"));
+        } else if size.bytes > MOST_BYTES {
+            return refuse("is larger than 2 GiB".into());
         }
         let without: Vec<&Path> = without.iter().map(Path::new).collect();
         self.copy_folder(&folder, to, replace, &without).map_err(trouble)

@@ -182,3 +182,11 @@ fn a_user_who_is_not_root_can_check_too() {
     let said = Said::of(&command.output().unwrap());
     assert_eq!((said.score(), said.log()), ("1", "0\nrefused\n"));
 }
+
+#[test]
+fn deep_tree_stops_the_run() {
+    let fixture = Fixture::new().autograder("cd /tmp; mkdir -p $(printf 'd/%.0s' $(seq 1500)); sleep 600");
+    let said = fixture.check(&[]);
+    assert_eq!(said.score(), "0");
+    assert!(said.last.contains("over 256 levels deep"), "{}", said.last);
+}

@@ -185,6 +185,56 @@ fn with_two_runners_work_that_breaks_the_tests_could_not_be_checked() {
 }
 
 #[test]
+fn deep_submission_is_checked() {
+    let checked = Checked::new();
+    checked.set(&[]);
+    let _runner = checked.runner("first");
+    checked.class.file(&format!("work-42-0/{}f", "a/".repeat(199)), "deep");
+    checked.submit(&checked.class.student, "42", 0);
+    wait::until("the result", PATIENCE, || (checked.count("checked") == 1).then_some(()));
+}
+
+/// Deleting its own folder makes the second sandbox fail to start, just as a faulty machine would.
+#[test]
+fn submissions_cannot_pause_runner() {
+    let checked = Checked::new();
+    fs::remove_file(checked.class.cluster.path("tests/run_autograder")).unwrap();
+    let tests = serde_json::json!({"tests": [
+        {"name": "first", "run": "grep -qx 42 answer || rm -r /autograder/submission", "points": 1},
+        {"name": "second", "run": "true", "points": 1},
+    ]});
+    checked.class.file("tests/autograding.json", tests.to_string());
+    checked.set(&[]);
+    let _runner = checked.runner("first");
+    for answer in ["1", "2", "3"] {
+        checked.submit(&checked.class.student, answer, 0);
+    }
+    wait::until("three failed checks", PATIENCE, || (checked.count("failed") == 3).then_some(()));
+    checked.submit(&checked.class.student, "42", 0);
+    wait::until("the next result", PATIENCE, || (checked.count("checked") == 1).then_some(()));
+}
+
+#[test]
+fn faulty_runner_is_shown_as_paused() {
+    let checked = Checked::new();
+    checked.set(&[]);
+    let _runner = checked.runner("first");
+    wait::until("the runner", PATIENCE, || (checked.count("runners") == 1).then_some(()));
+    let runs = checked.runners.path("first/runs");
+    fs::remove_dir_all(&runs).unwrap();
+    fs::write(&runs, "not a folder").unwrap();
+    for answer in ["1", "2", "3"] {
+        checked.submit(&checked.class.student, answer, 0);
+    }
+    let show = ["checker", "show", "cs101/hw1"];
+    let paused = wait::until("the pause", PATIENCE, || {
+        checked.class.instructor.run(&show).json()["paused_runners"].get(0).cloned()
+    });
+    assert!(paused["reason"].as_str().unwrap().contains("Not a directory") && paused["until"].is_string(), "{paused}");
+    assert!(checked.class.instructor.told(&show).contains("PAUSED"));
+}
+
+#[test]
 fn public_tests_say_the_same_on_a_students_machine_as_after_submitting() {
     let checked = Checked::new();
     let (student, work) = (&checked.class.student, checked.answer("41"));

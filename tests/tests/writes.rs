@@ -70,7 +70,7 @@ async fn set_checker(instructor: &Client) {
 }
 
 async fn lease(runner: &Client, process: &str) -> Vec<v1::CheckLease> {
-    let ask = v1::LeaseChecksRequest { process: process.into(), most: 8, ended: Vec::new() };
+    let ask = v1::LeaseChecksRequest { process: process.into(), most: 8, ..Default::default() };
     runner.call(ask).await.expect("a leader answers in the end").leases
 }
 

@@ -8,7 +8,7 @@ use lectern_client::LocalFile;
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
 
-use crate::packed::{is_of_the_system, name_of};
+use crate::packed::{check_size, is_of_the_system, name_of};
 use crate::scratch::Scratch;
 use crate::{Error, Result};
 
@@ -27,6 +27,8 @@ const LISTS: usize = 2;
 const SETUP: &str = "setup.sh";
 /// The largest script that is looked into.
 const MOST_OF_A_SCRIPT: u64 = 1 << 20;
+/// The maximum number of files in a bundle.
+pub const MAX_FILES: usize = 50_000;
 /// The command by which tests start a student's program apart.
 const APART: &[u8] = b"lectern-check student";
 
@@ -87,6 +89,7 @@ impl Bundle {
         let trouble = |why: String| Error::local_file(format!("{} cannot be used: {why}", shown_as.display()));
         let file = File::open(&zip).map_err(|error| Error::io(shown_as, error))?;
         let mut archive = ZipArchive::new(file).map_err(|error| trouble(error.to_string()))?;
+        check_size(&mut archive, MAX_FILES).map_err(trouble)?;
         let (mut names, mut starts_apart) = (Vec::new(), false);
         for at in 0..archive.len() {
             let entry = archive.by_index(at).map_err(|error| trouble(error.to_string()))?;

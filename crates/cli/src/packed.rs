@@ -4,7 +4,7 @@
 //! - Windows writes names in the code page of the country, and older programs on it put `\` between folders.
 
 use std::fs::{self, File};
-use std::io::{self, Read, Write as _};
+use std::io::{self, Read, Seek, Write as _};
 use std::path::Path;
 
 use encoding_rs::{SHIFT_JIS, WINDOWS_1252};
@@ -75,6 +75,17 @@ fn is_word(name: &str) -> bool {
     })
 }
 
+/// Refuses a zip file that lists too many files or bytes, without unpacking it.
+///
+/// The listed sizes may be wrong, so the caller must still limit what it reads.
+pub fn check_size(archive: &mut ZipArchive<impl Read + Seek>, max_files: usize) -> std::result::Result<(), String> {
+    if archive.len() > max_files {
+        return Err(format!("it has more than {max_files} files"));
+    }
+    let sizes = (0..archive.len()).filter_map(|index| Some(archive.by_index_raw(index).ok()?.size()));
+    if sizes.fold(0, u64::saturating_add) > MOST_BYTES { Err("it unpacks to over 2 GiB".into()) } else { Ok(()) }
+}
+
 /// Unpacks a zip file into a folder. What is there already and differs stays, unless it is to be replaced. Nothing is
 /// written outside the folder, whatever the archive says; links in it are left out.
 pub fn unpack(zip: &Path, into: &Path, replace: bool) -> Result<Vec<Unpacked>> {
@@ -87,9 +98,8 @@ pub fn unpack(zip: &Path, into: &Path, replace: bool) -> Result<Vec<Unpacked>> {
         Error::local_file(format!("{} cannot be unpacked: {why}", zip.display()))
     };
     let mut archive = ZipArchive::new(file).map_err(trouble)?;
-    if archive.len() > MOST_FILES {
-        return Err(Error::local_file(format!("{} has more than {MOST_FILES} files", zip.display())));
-    }
+    check_size(&mut archive, MOST_FILES)
+        .map_err(|why| Error::local_file(format!("{} cannot be unpacked: {why}", zip.display())))?;
     let (mut unpacked, mut left) = (Vec::new(), MOST_BYTES);
     for at in 0..archive.len() {
         let mut entry = archive.by_index(at).map_err(trouble)?;
@@ -198,5 +208,20 @@ mod tests {
             prop_assert!(!name_of(&raw).is_empty());
             prop_assert_eq!(name_of(name.as_bytes()), name);
         }
+    }
+
+    #[test]
+    fn listed_size_is_checked() {
+        let mut writer = zip::ZipWriter::new(io::Cursor::new(Vec::new()));
+        writer.start_file("a", zip::write::SimpleFileOptions::default()).unwrap();
+        writer.write_all(b"a").unwrap();
+        let mut bytes = writer.finish().unwrap().into_inner();
+        let check =
+            |bytes: &[u8], max_files| check_size(&mut ZipArchive::new(io::Cursor::new(bytes)).unwrap(), max_files);
+        assert_eq!((check(&bytes, 1), check(&bytes, 0)), (Ok(()), Err("it has more than 0 files".into())));
+        // The central directory has the unpacked size at offset 24.
+        let size = bytes.windows(4).position(|magic| magic == b"PK\x01\x02").unwrap() + 24;
+        bytes[size..size + 4].copy_from_slice(&(3_u32 << 30).to_le_bytes());
+        assert_eq!(check(&bytes, 1), Err("it unpacks to over 2 GiB".into()));
     }
 }

@@ -3,7 +3,9 @@
 //!
 //! The lab's own YAML file, which Autolab exports, names the file to submit and the points of each problem.
 
+use std::collections::HashMap;
 use std::fs;
+use std::io;
 use std::path::Path;
 
 use lectern_cli::{Error, Result};
@@ -20,7 +22,6 @@ use crate::{Outcome, Report, Status, Test, points};
 pub const MAKEFILE: &str = "autograde-Makefile";
 /// The archive that it unpacks.
 const ARCHIVE: &str = "autograde.tar";
-const MOST_OF_AN_ARCHIVE: u64 = 1 << 30;
 const DIRECTORY: &str = "/autograder/submission";
 
 /// A lab.
@@ -74,12 +75,13 @@ impl Lab {
             fs::rename(submission.join(&only.name), submission.join(name)).map_err(trouble)?;
         }
         for (from, to) in [(MAKEFILE, "Makefile"), (ARCHIVE, ARCHIVE)] {
-            let read = Folder::open(stage.bundle.folder()).and_then(|bundle| bundle.read(from, MOST_OF_AN_ARCHIVE));
-            if let Some(content) = read.map_err(|error| Error::io(from, error))? {
-                // A student may have submitted a link or a folder of that name.
-                remove(&submission.join(to)).map_err(trouble)?;
-                stage.state().write(&submission.join(to), &content, false)?;
-            }
+            let content = match Folder::open(stage.bundle.folder()).and_then(|bundle| bundle.file(from)) {
+                Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
+                opened => opened.map_err(|error| Error::io(from, error))?,
+            };
+            // A student may have submitted a link or a folder of that name.
+            remove(&submission.join(to)).map_err(trouble)?;
+            stage.state().write_from(&submission.join(to), content, false)?;
         }
         Ok(())
     }
@@ -118,9 +120,12 @@ impl Lab {
         let result: Value = serde_json::from_str(last).map_err(|_| "the last line of its output has no scores")?;
         let scores =
             result.get("scores").and_then(Value::as_object).ok_or("the last line of its output has no `scores`")?;
+        // The first of two problems with one name counts.
+        let problems: HashMap<&str, i64> =
+            self.problems.iter().rev().map(|(name, points)| (&**name, *points)).collect();
         let tests = scores.iter().map(|(name, score)| {
             let score = points(score).ok_or_else(|| format!("the score of `{name}` is not a number"))?;
-            let max_score = self.problems.iter().find(|(own, _)| own == name).map_or(0, |(_, points)| *points);
+            let max_score = problems.get(&**name).copied().unwrap_or_default();
             let status = if score >= max_score { Status::Passed } else { Status::Failed };
             Ok(Test { score, status, ..Test::of(&**name, max_score, status, "") })
         });

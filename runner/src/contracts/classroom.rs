@@ -25,6 +25,8 @@ const DIRECTORY: &str = "/autograder/submission";
 /// The path of pytest's report.
 const REPORT: &str = "results/pytest.xml";
 const MOST_OF_A_REPORT: u64 = 16 << 20;
+/// The maximum number of commands. Each one starts a sandbox and keeps its output.
+const MAX_COMMANDS: usize = 1_000;
 
 /// The tests of an assignment.
 #[derive(Clone, Debug, PartialEq)]
@@ -73,6 +75,9 @@ impl Tests {
             if tests.is_empty() {
                 return Err(Error::local_file(format!("{list} has no tests")));
             }
+            if tests.len() > MAX_COMMANDS {
+                return Err(Error::local_file(format!("{list} has more than {MAX_COMMANDS} tests")));
+            }
             let entries = folder.entries().map_err(|error| Error::io(list, error))?;
             let is_repository = list.starts_with(".github");
             let is_list = |name: &str| LISTS.contains(&name) || matches!(name, ".github" | "setup.sh");
@@ -106,7 +111,9 @@ impl Tests {
         let (mut tests, mut log, mut reached) = (Vec::new(), String::new(), None);
         for command in &self.commands {
             let (results, limit) = command.check(stage, &mut log)?;
-            tests.extend(results);
+            tests.extend(
+                results.into_iter().map(|test| Test { output: shortened(&test.output, MOST_OF_A_TEST), ..test }),
+            );
             reached = reached.or(limit);
         }
         Ok(Outcome::Checked(Report { log, reached, ..Report::of(tests) }))

@@ -8,7 +8,7 @@ use std::path::Path;
 use lectern_cli::{Error, Result};
 use serde_json::{Map, Value, json};
 
-use super::{Parsed, reports};
+use super::{Parsed, reports, size};
 use crate::beneath::Folder;
 use crate::check::{Stage, Step, Work, ending};
 use crate::process::shell;
@@ -18,6 +18,8 @@ use crate::{Outcome, Reached, Report, State, Status, Test, Visibility, points};
 pub const PROGRAM: &str = "run_autograder";
 /// The largest result that is read.
 const MOST_OF_A_RESULT: u64 = 16 << 20;
+/// The maximum length of a default format, such as `md`. Each test gets a copy of it.
+const MAX_FORMAT_BYTES: usize = 64;
 /// Fields of a test that are passed on as they are.
 const OTHERS: [&str; 5] = ["number", "tags", "name_format", "output_format", "extra_data"];
 
@@ -94,6 +96,8 @@ pub fn check(stage: &Stage) -> Result<Outcome> {
 
 /// Reads `results.json`.
 fn parse(bytes: &[u8]) -> Parsed<Report> {
+    let too_large = |why: String| format!("results.json is too large: {why}");
+    size::check_json(bytes).map_err(too_large)?;
     let result: Value = serde_json::from_slice(bytes).map_err(|error| format!("results.json is not JSON: {error}"))?;
     if let Some(report) = reports::check50(&result) {
         return report;
@@ -111,7 +115,10 @@ fn parse(bytes: &[u8]) -> Parsed<Report> {
             }),
     };
     let usual = visibility(&result, "visibility")?.unwrap_or_default();
-    let formats = ["name_format", "output_format"].map(|name| (name, result.get(&format!("test_{name}"))));
+    let is_format = |value: &&Value| value.as_str().is_some_and(|format| format.len() <= MAX_FORMAT_BYTES);
+    let formats =
+        ["name_format", "output_format"].map(|name| (name, result.get(&format!("test_{name}")).filter(is_format)));
+    size::check_tests(result.get("tests").and_then(Value::as_array).map_or(0, Vec::len)).map_err(too_large)?;
     let mut tests = Vec::new();
     let listed: &[Value] = match result.get("tests") {
         None | Some(Value::Null) => &[],
@@ -237,5 +244,11 @@ mod tests {
             let error = parse(result.as_bytes()).unwrap_err();
             assert!(error.contains(why), "{result}: {error}");
         }
+    }
+
+    #[test]
+    fn long_default_format_is_not_copied() {
+        let result = json!({"test_output_format": "x".repeat(100_000), "tests": [{}, {}]});
+        assert!(parse(result.to_string().as_bytes()).unwrap().tests.iter().all(|test| test.others.is_empty()));
     }
 }

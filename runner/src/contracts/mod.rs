@@ -4,6 +4,7 @@ mod autolab;
 mod classroom;
 mod gradescope;
 mod reports;
+mod size;
 
 use std::path::Path;
 

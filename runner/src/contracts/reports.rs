@@ -9,14 +9,13 @@ use quick_xml::events::{BytesStart, Event};
 use quick_xml::{Reader, XmlVersion};
 use serde_json::Value;
 
+use super::size::check_tests;
 use crate::beneath::Folder;
 use crate::{Report, Status, Test};
 
 const POINT: i64 = lectern_grading::points::POINT;
 /// The largest report that is read.
 const MOST: u64 = 16 << 20;
-/// Tests that a plan of TAP may promise.
-const MOST_TESTS: usize = 10_000;
 
 /// Finds the first report among the results.
 pub fn find(files: &Folder) -> Result<Report, String> {
@@ -42,7 +41,11 @@ pub fn check50(result: &Value) -> Option<Result<Report, String>> {
     if let Some(error) = result.get("error") {
         return Some(Err(format!("check50 failed: {}", error.get("value").unwrap_or(error))));
     }
-    let tests = result.get("results")?.as_array()?.iter().map(|check| {
+    let checks = result.get("results")?.as_array()?;
+    if let Err(error) = check_tests(checks.len()) {
+        return Some(Err(error));
+    }
+    let tests = checks.iter().map(|check| {
         let text = |value: &Value, name: &str| value.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
         let name = if text(check, "description").is_empty() { text(check, "name") } else { text(check, "description") };
         let is_passed = check.get("passed").and_then(Value::as_bool) == Some(true);
@@ -67,6 +70,7 @@ pub fn junit(xml: &str) -> Result<Vec<Test>, String> {
     };
     let (mut reader, mut tests, mut is_problem) = (Reader::from_str(xml), Vec::<Test>::new(), false);
     loop {
+        check_tests(tests.len())?;
         let event = reader.read_event().map_err(|error| format!("it is not XML: {error}"))?;
         let is_empty = matches!(event, Event::Empty(_));
         let words = match event {
@@ -76,8 +80,9 @@ pub fn junit(xml: &str) -> Result<Vec<Test>, String> {
                     "testcase" => tests.push(Test::of(attribute(&tag, "name"), POINT, Status::Passed, "")),
                     "failure" | "error" | "skipped" => {
                         if let Some(test) = tests.last_mut() {
-                            let output = format!("{}{}\n", test.output, attribute(&tag, "message"));
-                            *test = Test::of(std::mem::take(&mut test.name), POINT, Status::Failed, output);
+                            (test.score, test.status) = (0, Status::Failed);
+                            test.output.push_str(&attribute(&tag, "message"));
+                            test.output.push('\n');
                             is_problem = !is_empty;
                         }
                     }
@@ -104,7 +109,6 @@ pub fn junit(xml: &str) -> Result<Vec<Test>, String> {
 }
 
 /// Reads a report in the Test Anything Protocol. Tests that its plan promises and that are missing have failed.
-#[allow(clippy::unnecessary_wraps, reason = "the same type as the other readers")]
 pub fn tap(report: &str) -> Result<Vec<Test>, String> {
     let (mut tests, mut planned) = (Vec::<Test>::new(), None);
     for line in report.lines() {
@@ -120,6 +124,7 @@ pub fn tap(report: &str) -> Result<Vec<Test>, String> {
             // A test that is still to do counts for nothing.
             let points = if directive.starts_with("TODO") { 0 } else { POINT };
             tests.push(Test::of(name, points, status(is_ok && !directive.starts_with("SKIP")), ""));
+            check_tests(tests.len())?;
         } else if let Some(count) = line.strip_prefix("1..") {
             planned = count.split_whitespace().next().and_then(|count| count.parse::<usize>().ok());
         } else if let (Some(words), Some(test)) = (line.strip_prefix("# "), tests.last_mut()) {
@@ -127,7 +132,8 @@ pub fn tap(report: &str) -> Result<Vec<Test>, String> {
             test.output.push('\n');
         }
     }
-    for missing in tests.len()..planned.unwrap_or(tests.len()).min(MOST_TESTS) {
+    check_tests(planned.unwrap_or_default())?;
+    for missing in tests.len()..planned.unwrap_or(tests.len()) {
         tests.push(Test::of(format!("Test {}", missing + 1), POINT, Status::Failed, "The run ended before this test."));
     }
     Ok(tests)
@@ -199,5 +205,22 @@ mod tests {
             check50(&json!({"slug": "a", "error": {"value": "bad slug"}})).unwrap().unwrap_err().contains("bad slug")
         );
         assert!(check50(&json!({"score": 1})).is_none());
+    }
+
+    #[test]
+    fn too_many_tests_are_refused() {
+        let junit_of = |count| junit(&"<testcase/>".repeat(count));
+        assert_eq!(junit_of(50_000).unwrap().len(), 50_000);
+        for refused in [junit_of(50_001), tap(&"ok\n".repeat(50_001)), tap("1..999999999")] {
+            assert_eq!(refused.unwrap_err(), "it has more than 50000 tests");
+        }
+    }
+
+    /// Copying the output for each failure would move 500 GB here.
+    #[test]
+    fn many_failures_of_one_test() {
+        let failure = format!("<failure message='{}'/>", "x".repeat(19));
+        let tests = junit(&format!("<testcase name='a'>{}</testcase>", failure.repeat(230_000))).unwrap();
+        assert_eq!((tests.len(), tests[0].score, tests[0].output.len()), (1, 0, 20 * 230_000));
     }
 }

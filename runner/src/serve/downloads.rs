@@ -27,6 +27,12 @@ impl Downloads {
         Ok(Self(folder, Mutex::default()))
     }
 
+    /// Tests that files can be stored in the folder.
+    pub fn self_test(&self) -> Result<()> {
+        let path = self.0.join(format!("test-{}", ulid::Ulid::generate()));
+        fs::write(&path, "test").and_then(|()| fs::remove_file(&path)).map_err(|error| Error::io(&self.0, error))
+    }
+
     /// Returns the path of a file, which is downloaded if it is not there.
     pub async fn get(&self, client: &Client, file: &v1::FileRef) -> Result<PathBuf> {
         self.clean();

@@ -6,7 +6,7 @@
 //!                        └──► health: three failures of this machine in a row, and it pauses
 //! ```
 //!
-//! A student's program that fails, and tests that fail, say nothing about this machine. What it has leased when it is
+//! A failure counts against this machine only if its self-test fails too. What it has leased when it is
 //! killed, another runner gets when the lease ends, or when this program starts again.
 
 mod config;
@@ -68,7 +68,7 @@ pub async fn serve(config: &Config, runner: Runner, shutdown: impl Future<Output
         unanswered: None,
         jobs,
         health: Health::default(),
-        is_paused: false,
+        pause_reason: None,
         running: JoinSet::new(),
         hurry: watch::Sender::new(false),
     };
@@ -134,7 +134,8 @@ struct Service {
     unanswered: Option<(String, v1::LeaseChecksRequest)>,
     jobs: usize,
     health: Health,
-    is_paused: bool,
+    /// The fault that began the current pause.
+    pause_reason: Option<String>,
     /// The checks under way, each with its id and the problem of this machine, if it had one.
     running: JoinSet<(String, Option<String>)>,
     /// Whether checks are to be given back.
@@ -145,10 +146,11 @@ impl Service {
     /// Asks for as much work as there is room for, and begins it. Returns the time until the next question.
     async fn lease(&mut self) -> Result<Duration> {
         self.worker.clean();
-        if let Some(pause) = self.health.pause(Instant::now()) {
-            return Ok(pause);
+        if let Some(remaining) = self.health.pause(Instant::now()) {
+            self.report_pause(remaining).await;
+            return Ok(self.health.pause(Instant::now()).unwrap_or_default().min(REMIND));
         }
-        if std::mem::take(&mut self.is_paused) {
+        if self.pause_reason.take().is_some() {
             metrics::paused(false);
             tracing::info!("the pause is over, and this runner tries one check");
             tell(Phase::Ready);
@@ -156,10 +158,8 @@ impl Service {
         let free = self.health.most(self.jobs).saturating_sub(self.running.len());
         let most = u32::try_from(free).unwrap_or(u32::MAX);
         let (key, request) = self.unanswered.take().unwrap_or_else(|| {
-            (
-                new_key(),
-                v1::LeaseChecksRequest { process: self.processes.own.clone(), most, ended: self.processes.ended() },
-            )
+            let (process, ended) = (self.processes.own.clone(), self.processes.ended());
+            (new_key(), v1::LeaseChecksRequest { process, most, ended, pause: None })
         });
         let answer = self.worker.client().call_with_key(&key, request.clone()).await;
         if answer.as_ref().is_err_and(Error::is_transient) {
@@ -175,12 +175,24 @@ impl Service {
         Ok(if free == 0 { REMIND } else { asked })
     }
 
+    /// Tells the cluster about the pause, so that the staff see it.
+    async fn report_pause(&self, remaining: Duration) {
+        let pause = v1::RunnerPause {
+            reason: self.pause_reason.clone().unwrap_or_default(),
+            remaining_ms: u32::try_from(remaining.as_millis()).unwrap_or(u32::MAX),
+        };
+        let process = self.processes.own.clone();
+        let request = v1::LeaseChecksRequest { process, most: 0, ended: Vec::new(), pause: Some(pause) };
+        if let Err(error) = self.worker.client().call_with_key(&new_key(), request).await {
+            tracing::warn!("the pause was not reported: {error}");
+        }
+    }
+
     /// Takes note of a check that has ended.
     fn ended(&mut self, ended: Option<(String, Option<String>)>) {
         // A task that panicked is a failure of this program.
         let (check, trouble) = ended.unwrap_or_else(|| (new_key(), Some("a check ended in a panic".into())));
         let Some(pause) = self.health.note(check, trouble.as_deref(), Instant::now()) else { return };
-        self.is_paused = true;
         metrics::paused(true);
         let reason = trouble.unwrap_or_default();
         tracing::error!(
@@ -188,7 +200,9 @@ impl Service {
              says what the machine lacks",
             pause.as_secs() / 60
         );
-        tell(Phase::Waiting(&format!("paused after three failures: {}", reason.lines().next().unwrap_or_default())));
+        let summary = reason.lines().next().unwrap_or_default();
+        tell(Phase::Waiting(&format!("paused after three failures: {summary}")));
+        self.pause_reason = Some(summary.to_owned());
     }
 
     /// Lets checks end for a while, and gives back the others.

@@ -25,7 +25,7 @@ const TEXT: &str = "submission.txt";
 pub enum Verdict {
     /// The work has a result, even if its program crashed.
     Checked(Box<v1::CheckReport>),
-    /// The tests themselves failed. This machine is well.
+    /// The tests failed, or could not run on this submission. This machine is healthy.
     Broken(String),
     /// This machine failed.
     Trouble(String),
@@ -78,7 +78,7 @@ pub struct Worker {
     known: Mutex<VecDeque<Known>>,
 }
 
-/// A problem of this machine, in words.
+/// Returns the verdict for an error that this machine may have caused. [`Worker::diagnose`] finds out.
 fn trouble(error: impl std::fmt::Display) -> Verdict {
     Verdict::Trouble(error.to_string())
 }
@@ -110,7 +110,24 @@ impl Worker {
 
     /// Checks a submission.
     pub async fn check(&self, lease: &v1::CheckLease) -> Verdict {
-        self.outcome(lease).await.unwrap_or_else(|verdict| verdict)
+        match self.outcome(lease).await {
+            Err(Verdict::Trouble(error)) => self.diagnose(error).await,
+            Ok(verdict) | Err(verdict) => verdict,
+        }
+    }
+
+    /// Decides whether the machine caused an error, by running the self-test.
+    ///
+    /// The error itself can't tell, because submissions and checkers can provoke almost any error. If the machine is
+    /// faulty, the verdict has the self-test's error, which names nobody's files.
+    async fn diagnose(&self, error: String) -> Verdict {
+        let runner = Arc::clone(&self.runner);
+        let tested = tokio::task::spawn_blocking(move || runner.self_test()).await;
+        match tested.map(|tested| tested.and_then(|()| self.downloads.self_test())) {
+            Ok(Ok(())) => Verdict::Broken(format!("the tests can't run on this submission\n{error}")),
+            Ok(Err(fault)) => trouble(fault),
+            Err(panic) => trouble(panic),
+        }
     }
 
     async fn outcome(&self, lease: &v1::CheckLease) -> Result<Verdict, Verdict> {

@@ -187,7 +187,7 @@ fn changed(args: &CheckerArgs, mut settings: v1::CheckerSettings) -> std::result
 async fn show(place: &AssignmentRef, session: &Session) -> Result<()> {
     let found = get(place, session).await?;
     session.show(to_json(place, &found), || match &found.checker {
-        Some(checker) if found.runners == 0 => format!(
+        Some(checker) if found.runners == 0 && found.paused_runners.is_empty() => format!(
             "{place}\n{}\nSubmissions wait until an administrator connects a runner (see docs/runner.md).",
             describe(checker, &found).join("\n")
         ),
@@ -249,9 +249,14 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         );
     }
     lines.push(match found.runners {
-        0 => "Runners  NONE asked for work in the last five minutes".into(),
+        0 if found.paused_runners.is_empty() => "Runners  NONE asked for work in the last five minutes".into(),
+        0 => "Runners  NONE is working; submissions wait".into(),
         runners => format!("Runners  {runners}"),
     });
+    lines.extend(found.paused_runners.iter().map(|runner| {
+        let (name, reason) = (text::clean(&runner.name), text::clean(&runner.reason));
+        format!("PAUSED   {name} until {}: {reason}", text::time(runner.until_ms))
+    }));
     lines.extend(found.rerun.as_ref().map(|rerun| format!("Rerun    {}", rerun_in_words(rerun))));
     lines
 }
@@ -309,10 +314,12 @@ fn to_json(place: &AssignmentRef, found: &v1::GetCheckerResponse) -> Value {
             "set_at": json::time(Some(checker.set_at_ms)), "set_by": json::person(checker.set_by.as_ref()),
         })
     });
+    let paused = |runner: &v1::PausedRunner| json!({"name": runner.name, "reason": runner.reason, "until": json::time(Some(runner.until_ms))});
     json!({
         "assignment": place.to_string(), "checker": checker,
         "waiting": counts.waiting, "running": counts.running, "checked": counts.checked, "failed": counts.failed,
         "runners": found.runners, "rerun": found.rerun.as_ref().map(rerun_json),
+        "paused_runners": found.paused_runners.iter().map(paused).collect::<Vec<_>>(),
     })
 }
 

@@ -37,7 +37,7 @@ impl Scene {
     /// A runner checks all that waits.
     pub(crate) fn check_work(&mut self) {
         self.class.world.person("robin", AccountRights { runner: true, ..AccountRights::default() });
-        let ask = v1::LeaseChecksRequest { process: "one".into(), most: 9, ended: Vec::new() };
+        let ask = v1::LeaseChecksRequest { process: "one".into(), most: 9, ..Default::default() };
         let leased: v1::LeaseChecksResponse = self.run("robin", Body::LeaseChecks(ask));
         assert!(!leased.leases.is_empty());
         let test = |name: &str, output: &str, visibility: TestVisibility| TestResult {

@@ -61,6 +61,8 @@ pub const ATTEMPT_LOCK: u32 = 10;
 pub const EXTRA_TIME_ADDS_UP: u32 = 10;
 /// From here on a similarity case is visible only to staff who see both students.
 pub const PRIVATE_CASES: u32 = 10;
+/// From here on runners report their pauses.
+pub const RUNNER_PAUSES: u32 = 10;
 /// The newest level that this domain knows.
 pub const NEWEST: u32 = 10;
 
@@ -79,6 +81,7 @@ pub fn needed(body: &Body) -> u32 {
         _ if is_of_typed_answers(body) => TYPED_ANSWERS,
         _ if is_of_sections(body) => SECTIONS,
         _ if has_cells_or_extra_time(body) => CELLS_AND_EXTRA_TIME,
+        Body::LeaseChecks(request) if request.pause.is_some() => RUNNER_PAUSES,
         _ if is_of_checks(body) => CHECKS,
         _ if has_essays(body) => WRITTEN_ANSWERS,
         _ if has_bonus(body) => BONUS_GROUPS,

@@ -13,7 +13,7 @@ pub const TEXT_BYTES: u64 = 1024 * 1024;
 /// A single file.
 pub const FILE_BYTES: u64 = lectern_proto::MAX_FILE_BYTES;
 /// The files of one upload together: what finishing or dropping it costs stays bounded.
-pub const UPLOAD_BYTES: u64 = 1024 * 1024 * 1024;
+pub const UPLOAD_BYTES: u64 = lectern_proto::MAX_UPLOAD_BYTES;
 /// Files of one upload.
 pub const FILES_PER_UPLOAD: usize = lectern_proto::MAX_FILES;
 /// A file's name, with the directories of a directory submission.

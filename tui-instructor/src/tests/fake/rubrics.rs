@@ -64,7 +64,7 @@ pub fn checker() -> v1::GetCheckerResponse {
         ..Default::default()
     };
     let counts = v1::CheckCounts { waiting: 3, running: 1, checked: 14, failed: 0 };
-    v1::GetCheckerResponse { checker: Some(checker), counts: Some(counts), runners: 1, rerun: None }
+    v1::GetCheckerResponse { checker: Some(checker), counts: Some(counts), runners: 1, ..Default::default() }
 }
 
 /// Returns a result of automatic tests: one that passed, and a hidden one that did not.

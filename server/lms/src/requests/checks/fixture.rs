@@ -129,7 +129,7 @@ impl Checked {
 
     /// A runner asks for this many checks.
     pub(crate) fn lease(&mut self, runner: &str, most: u32) -> Vec<CheckLease> {
-        let request = v1::LeaseChecksRequest { process: format!("process of {runner}"), most, ended: Vec::new() };
+        let request = v1::LeaseChecksRequest { process: format!("process of {runner}"), most, ..Default::default() };
         let leased: v1::LeaseChecksResponse = self.class.world.run(runner, Body::LeaseChecks(request)).unwrap();
         leased.leases
     }

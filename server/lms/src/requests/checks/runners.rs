@@ -1,7 +1,9 @@
 //! Work for runners, and their reports.
 
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::internal::v1::{CheckRecord, CheckRunnerRecord, FileRecord, FileUse, RunnerProcessRecord};
+use lectern_proto::internal::v1::{
+    CheckRecord, CheckRunnerRecord, FileRecord, FileUse, RunnerPauseRecord, RunnerProcessRecord,
+};
 use lectern_proto::v1::{self, CheckLease};
 
 use crate::access::actor::Actor;
@@ -15,7 +17,7 @@ use crate::store::keys::{key1, key2};
 use crate::store::paging::PAGE_BYTES;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, tables, validate};
 
 /// Checks that one request gets.
 const LEASES: usize = 16;
@@ -53,13 +55,17 @@ pub fn no_work() -> v1::LeaseChecksResponse {
     v1::LeaseChecksResponse { leases: Vec::new(), wait_ms: WAIT_MS }
 }
 
-/// Returns whether a request for work has to go through the log: there is some, the process is not known, others have
-/// ended, or the request was answered before.
+/// Returns whether a request for work has to go through the log: there is some, the process is not known, its pause has
+/// begun or ended, others have ended, or the request was answered before.
 pub fn is_there_work(view: &View<'_>, request: &v1::LeaseChecksRequest, idempotency_key: &str) -> Result<bool> {
     view.actor.require_runner()?;
     let user_id = view.actor.user_id();
     let runner = view.store.record(tables::CheckRunners, &key1(user_id))?.unwrap_or_default();
-    let is_known = |it: &RunnerProcessRecord| it.process == request.process && it.seen_at_ms + KNOWN_MS > view.now_ms;
+    let is_known = |it: &RunnerProcessRecord| {
+        it.process == request.process
+            && it.seen_at_ms + KNOWN_MS > view.now_ms
+            && it.pause.is_some() == request.pause.is_some()
+    };
     if !runner.processes.iter().any(is_known)
         || !request.ended.is_empty()
         || view.store.contains(tables::Idempotency, &key2(user_id, idempotency_key))?
@@ -77,7 +83,17 @@ pub(crate) fn lease_checks(tx: &mut Tx<'_, '_>, request: &v1::LeaseChecksRequest
     tx.actor.require_runner()?;
     let process = validate::line("process", &request.process)?;
     leases::forget_processes(tx, &request.ended)?;
-    let runner = leases::note_process(tx, &process)?;
+    let has_pauses = tx.store.feature_level()? >= levels::RUNNER_PAUSES;
+    let pause = request.pause.as_ref().filter(|_| has_pauses).map(|pause| RunnerPauseRecord {
+        reason: report::reason(&pause.reason).into(),
+        remaining_ms: pause.remaining_ms,
+        runner_user_id: tx.actor.user_id().into(),
+    });
+    let is_paused = pause.is_some();
+    let runner = leases::note_process(tx, &process, pause)?;
+    if is_paused {
+        return Ok(no_work());
+    }
     let alive = processes(&*tx.store, tx.now_ms() - leases::LOST_MS)?;
     let most = LEASES.min(request.most as usize).min(LEASES_PER_ACCOUNT.saturating_sub(runner.check_ids.len()));
     let (mut given, mut bytes, mut room) = (Vec::new(), 0, LOOKED_AT);
@@ -116,17 +132,34 @@ fn is_left(check: &CheckRecord, process: &str, alive: &[String]) -> bool {
     has_tried(process) && !alive.iter().all(|other| has_tried(other))
 }
 
-/// Returns the processes that have asked for work after a time.
+/// Returns the processes that have asked for work after a time and are not paused.
 fn processes(store: &dyn Store, after_ms: i64) -> StoreResult<Vec<String>> {
     let runners: Vec<(_, CheckRunnerRecord)> =
         store.records(tables::CheckRunners, &[], None, Order::Ascending, RUNNERS)?;
     let processes = runners.into_iter().flat_map(|(_, runner)| runner.processes);
-    Ok(processes.filter(|it| it.seen_at_ms > after_ms).map(|it| it.process).collect())
+    Ok(processes.filter(|it| it.seen_at_ms > after_ms && it.pause.is_none()).map(|it| it.process).collect())
 }
 
 /// Returns how many processes have asked for work lately.
 pub(crate) fn present(view: &View<'_>) -> StoreResult<u32> {
     Ok(u32::try_from(processes(view.store, view.now_ms - leases::GONE_MS)?.len()).unwrap_or(u32::MAX))
+}
+
+/// Returns the paused processes that have reported lately.
+pub(crate) fn paused(view: &View<'_>) -> StoreResult<Vec<v1::PausedRunner>> {
+    let runners: Vec<(_, CheckRunnerRecord)> =
+        view.store.records(tables::CheckRunners, &[], None, Order::Ascending, RUNNERS)?;
+    let mut paused = Vec::new();
+    for process in runners.into_iter().flat_map(|(_, runner)| runner.processes) {
+        let is_present = process.seen_at_ms + leases::GONE_MS > view.now_ms;
+        let Some(pause) = process.pause.filter(|_| is_present) else { continue };
+        paused.push(v1::PausedRunner {
+            name: lookup::person(view.store, &pause.runner_user_id)?.username,
+            reason: pause.reason,
+            until_ms: process.seen_at_ms + i64::from(pause.remaining_ms),
+        });
+    }
+    Ok(paused)
 }
 
 /// Takes the outcome of a check, if the runner still has it. The same report again says the same, and changes nothing.

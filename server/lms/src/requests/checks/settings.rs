@@ -273,6 +273,7 @@ pub fn get_checker(view: &View<'_>, request: &v1::GetCheckerRequest) -> Result<v
         counts: Some(of.counts.unwrap_or_default()),
         rerun: rerun.map(|rerun| reruns::to_proto(view.store, rerun)).transpose()?,
         runners: runners::present(view)?,
+        paused_runners: runners::paused(view)?,
     })
 }
 

@@ -93,11 +93,11 @@ fn a_repeated_report_says_the_same_and_the_first_result_stays() {
 fn a_request_for_work_that_is_repeated_gets_the_same_work() {
     let mut checked = Checked::new(graded());
     checked.submit("ada", "my text");
-    let request = || Body::LeaseChecks(v1::LeaseChecksRequest { process: "one".into(), most: 1, ended: Vec::new() });
+    let request = || Body::LeaseChecks(v1::LeaseChecksRequest { process: "one".into(), most: 1, ..Default::default() });
     let first = checked.class.world.run_with_key("robin", "key", request());
     let again = checked.class.world.run_with_key("robin", "key", request());
     assert_eq!(first, again);
-    let asked = v1::LeaseChecksRequest { process: "one".into(), most: 1, ended: Vec::new() };
+    let asked = v1::LeaseChecksRequest { process: "one".into(), most: 1, ..Default::default() };
     let is_there = |key: &str| checked.class.world.ask("robin", |view| checks::is_there_work(view, &asked, key));
     assert_eq!((is_there("key"), is_there("other")), (Ok(true), Ok(false)));
 }
@@ -463,7 +463,7 @@ fn a_runner_reads_what_its_leases_name_and_does_nothing_else() {
     assert_eq!(reads(&checked, "robin", &work).unwrap_err(), "NOT_FOUND");
     let world = &mut checked.class.world;
     assert_eq!(world.run::<v1::SubmitResponse>("robin", submit_body("hw1", "1", "")).unwrap_err(), "WRONG_ROLE");
-    let ask = Body::LeaseChecks(v1::LeaseChecksRequest { process: "p".into(), most: 1, ended: Vec::new() });
+    let ask = Body::LeaseChecks(v1::LeaseChecksRequest { process: "p".into(), most: 1, ..Default::default() });
     assert_eq!(world.run::<v1::LeaseChecksResponse>("ines", ask).unwrap_err(), "WRONG_ROLE");
     let enroll = v1::EnrollRequest {
         course: "cs101".into(),

@@ -4,7 +4,8 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1;
 
 use crate::requests::checks::fixture::{Checked, graded, report};
-use crate::rules::checks::leases::LOST_MS;
+use crate::rules::checks::leases::{GONE_MS, LOST_MS};
+use crate::store::levels;
 
 #[test]
 fn a_check_that_both_of_two_runners_have_failed_at_gets_its_third_try() {
@@ -35,7 +36,8 @@ fn the_checks_of_a_process_that_has_ended_are_free_at_once_if_its_own_account_sa
     checked.submit("ada", "7");
     let mut ask = |runner: &str, process: &str, ended: &[&str]| {
         let ended = ended.iter().map(|&it| it.to_owned()).collect();
-        let request = Body::LeaseChecks(v1::LeaseChecksRequest { process: process.into(), most: 1, ended });
+        let request =
+            Body::LeaseChecks(v1::LeaseChecksRequest { process: process.into(), most: 1, ended, pause: None });
         checked.class.world.run::<v1::LeaseChecksResponse>(runner, request).unwrap().leases.pop()
     };
     let lost = ask("robin", "first", &[]).unwrap();
@@ -43,4 +45,46 @@ fn the_checks_of_a_process_that_has_ended_are_free_at_once_if_its_own_account_sa
     let again = ask("robin", "second", &["first"]).unwrap();
     assert!(!checked.report("robin", &lost, report(1)) && checked.report("robin", &again, report(7)));
     assert_eq!(checked.checker("ines").runners, 2);
+}
+
+fn pause_request(runner: &str) -> Body {
+    let pause = Some(v1::RunnerPause { reason: "no sandbox".into(), remaining_ms: 600_000 });
+    Body::LeaseChecks(v1::LeaseChecksRequest { process: format!("process of {runner}"), most: 1, ended: vec![], pause })
+}
+
+fn pause(checked: &mut Checked, runner: &str) -> v1::LeaseChecksResponse {
+    checked.class.world.run(runner, pause_request(runner)).unwrap()
+}
+
+#[test]
+fn staff_see_paused_runners() {
+    let mut checked = Checked::new(graded());
+    pause(&mut checked, "rita");
+    let shown = checked.checker("ines");
+    let [paused] = &shown.paused_runners[..] else { panic!("{shown:?}") };
+    assert_eq!((shown.runners, &*paused.name, &*paused.reason), (0, "rita", "no sandbox"));
+    assert!(paused.until_ms >= shown.checker.as_ref().unwrap().set_at_ms + 600_000);
+    assert!(checked.checker("ada").paused_runners.is_empty());
+
+    checked.lease("rita", 1);
+    assert!(checked.checker("ines").paused_runners.is_empty(), "the pause is over");
+    pause(&mut checked, "rita");
+    checked.class.advance(GONE_MS);
+    assert!(checked.checker("ines").paused_runners.is_empty(), "the runner is gone");
+}
+
+#[test]
+fn retries_do_not_wait_for_paused_runner() {
+    let mut checked = Checked::new(graded());
+    checked.submit("ada", "7");
+    assert!(pause(&mut checked, "rita").leases.is_empty());
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.fail("robin", &lease);
+    assert_eq!(checked.lease("robin", 1).len(), 1);
+}
+
+#[test]
+fn pause_needs_level_10() {
+    assert_eq!(levels::needed(&pause_request("rita")), 10);
+    assert_eq!(levels::needed(&Body::LeaseChecks(v1::LeaseChecksRequest::default())), 9);
 }

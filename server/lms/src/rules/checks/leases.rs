@@ -1,8 +1,8 @@
 //! Leases: a runner has a check for a limited time.
 
 use lectern_proto::internal::v1::{
-    CheckLeaseRecord, CheckRecord, CheckRunnerRecord, CheckTryRecord, RunnerProcessRecord, ScheduleRecord,
-    ScheduledLeaseEnd, schedule_record::What,
+    CheckLeaseRecord, CheckRecord, CheckRunnerRecord, CheckTryRecord, RunnerPauseRecord, RunnerProcessRecord,
+    ScheduleRecord, ScheduledLeaseEnd, schedule_record::What,
 };
 use lectern_proto::v1::CheckState;
 
@@ -36,14 +36,18 @@ fn length_ms() -> i64 {
 }
 
 /// Notes that a process asks for work. Returns the account as it is now.
-pub(crate) fn note_process(tx: &mut Tx<'_, '_>, process: &str) -> StoreResult<CheckRunnerRecord> {
+pub(crate) fn note_process(
+    tx: &mut Tx<'_, '_>,
+    process: &str,
+    pause: Option<RunnerPauseRecord>,
+) -> StoreResult<CheckRunnerRecord> {
     let (key, now_ms) = (key1(tx.actor.user_id()), tx.now_ms());
     let mut runner = tx.store.record(tables::CheckRunners, &key)?.unwrap_or_default();
     runner.processes.retain(|it| it.process != process && it.seen_at_ms + GONE_MS > now_ms);
     if runner.processes.len() >= PROCESSES {
         runner.processes.remove(0);
     }
-    runner.processes.push(RunnerProcessRecord { process: process.into(), seen_at_ms: now_ms });
+    runner.processes.push(RunnerProcessRecord { process: process.into(), seen_at_ms: now_ms, pause });
     tx.put(tables::CheckRunners, key, &runner);
     Ok(runner)
 }
