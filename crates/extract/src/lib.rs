@@ -36,7 +36,7 @@ pub use answer::{Answer, End, Failure, FailureKind};
 pub use decode::{Decoded, decode};
 pub use error::ExtractError;
 pub use limits::{DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Limits};
-pub use notebook::{CellLine, Notebook, is_notebook};
+pub use notebook::{CellLine, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, is_notebook};
 pub use page::{Page, SCANNED_BELOW};
 pub use parent::{default_helper, extract_pages};
 pub use text::{LINES_PER_PAGE, paginate_text, sanitise};

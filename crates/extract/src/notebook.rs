@@ -10,14 +10,42 @@
 //!
 //! A line of this text belongs to a line of a cell ([`Notebook::cell_line`]), which is how people and comments name it.
 
+mod json;
+mod outputs;
 mod sources;
 
-use serde_json::Value;
+use serde::de::{Error as _, MapAccess, SeqAccess};
 
 use crate::text::sanitise;
+use json::Sink;
+use outputs::Outputs;
+
+/// The maximum size of a notebook's file. Most of a large notebook is pictures, which are skipped.
+pub const MAX_NOTEBOOK_BYTES: u64 = 32 << 20;
+/// The maximum number of cells.
+const MAX_CELLS: u32 = 20_000;
+/// The maximum number of lines, including outputs.
+const MAX_LINES: usize = 500_000;
 
 /// A base64 string longer than this is a picture, and no text that anybody reads.
 const PACKED: usize = 120;
+
+/// The reason why a file can't be read as a notebook.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NotebookError {
+    /// The file is not JSON, or has no list of cells.
+    #[error("this file is not a notebook")]
+    Invalid,
+    /// The file is larger than [`MAX_NOTEBOOK_BYTES`].
+    #[error("this notebook is larger than {} MiB", MAX_NOTEBOOK_BYTES >> 20)]
+    TooLarge,
+    /// The notebook has too many cells.
+    #[error("this notebook has more than {MAX_CELLS} cells")]
+    TooManyCells,
+    /// The notebook has too many lines.
+    #[error("this notebook has more than {MAX_LINES} lines")]
+    TooManyLines,
+}
 
 /// A line of a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,19 +79,18 @@ pub fn is_notebook(name: &str) -> bool {
 }
 
 impl Notebook {
-    /// Reads a notebook of format 3 or 4. None where the bytes are none.
-    pub fn read(bytes: &[u8]) -> Option<Self> {
-        let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
-        let file: Value = serde_json::from_slice(bytes).ok()?;
-        let sheets = file.get("worksheets").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
-        let mut cells = sheets.iter().chain([&file]).filter_map(|sheet| sheet.get("cells")?.as_array()).peekable();
-        cells.peek()?;
-        let sources = str::from_utf8(bytes).map(sources::sources).unwrap_or_default();
-        let mut notebook = Self { sources, ..Self::default() };
-        for (number, cell) in (1..).zip(cells.flatten()) {
-            notebook.add(number, cell);
+    /// Reads a notebook of format 3 or 4. Stops at the first limit that it exceeds.
+    pub fn read(bytes: &[u8]) -> Result<Self, NotebookError> {
+        if bytes.len() as u64 > MAX_NOTEBOOK_BYTES {
+            return Err(NotebookError::TooLarge);
         }
-        Some(notebook)
+        let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+        let mut cells = Cells::default();
+        if json::read(bytes, &mut Sheet(&mut cells)).is_err() || !cells.is_found {
+            return Err(cells.exceeded.unwrap_or(NotebookError::Invalid));
+        }
+        let sources = str::from_utf8(bytes).map(sources::sources).unwrap_or_default();
+        Ok(Self { sources, ..cells.notebook })
     }
 
     /// All of it, without control characters.
@@ -87,10 +114,16 @@ impl Notebook {
         self.sources.iter().find(|(at, _)| *at == line).map(|(_, place)| *place)
     }
 
-    fn add(&mut self, cell: u32, content: &Value) {
-        let kind = content.get("cell_type").and_then(Value::as_str).unwrap_or("unknown");
-        let source = joined(content.get("source").or_else(|| content.get("input")));
-        let source = sanitise(source.strip_suffix('\n').unwrap_or(&source));
+    fn add(&mut self, cell: u32, content: &Cell) -> Result<(), NotebookError> {
+        let kind = if content.kind.is_empty() { "unknown" } else { &content.kind };
+        let source = sanitise(content.source.strip_suffix('\n').unwrap_or(&content.source));
+        let (source_lines, printed) = (source.split('\n').count(), &content.outputs.0);
+        if cell > MAX_CELLS {
+            return Err(NotebookError::TooManyCells);
+        }
+        if self.lines.len() + source_lines + printed.lines().count() > MAX_LINES {
+            return Err(NotebookError::TooManyLines);
+        }
         let is_code = kind == "code";
         let first = CellLine { cell, line: 1 };
         if cell > 1 {
@@ -98,7 +131,7 @@ impl Notebook {
         }
         let kind = if kind == "markdown" { "text".into() } else { sanitise(kind).replace('\n', " ") };
         self.push(&format!("-- cell {cell}: {kind} --"), first, false);
-        let digits = source.split('\n').count().to_string().len().max(2);
+        let digits = source_lines.to_string().len().max(2);
         let mut last = first;
         for (line, words) in (1..).zip(source.split('\n')) {
             last = CellLine { cell, line };
@@ -106,14 +139,13 @@ impl Notebook {
             let shown = if is_code { format!("{line:>digits$}  {words}") } else { words };
             self.push(shown.trim_end(), last, true);
         }
-        let outputs = content.get("outputs").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
-        let printed: Vec<String> = outputs.iter().map(printed).filter(|words| !words.is_empty()).collect();
         if !printed.is_empty() {
             self.push("-- output --", last, false);
-            for words in printed.iter().flat_map(|words| words.split('\n')) {
+            for words in printed.lines() {
                 self.push(without_packed(words).trim_end(), last, false);
             }
         }
+        Ok(())
     }
 
     fn push(&mut self, words: &str, place: CellLine, is_source: bool) {
@@ -123,70 +155,69 @@ impl Notebook {
     }
 }
 
-/// Text that is a string, or a list of them.
-fn joined(text: Option<&Value>) -> String {
-    match text {
-        Some(Value::String(text)) => text.clone(),
-        Some(Value::Array(lines)) => lines.iter().filter_map(Value::as_str).collect(),
-        _ => String::new(),
+/// The top-level object of a file. In format 3, also each worksheet.
+struct Sheet<'a>(&'a mut Cells);
+
+impl Sink for Sheet<'_> {
+    fn field<'de, A: MapAccess<'de>>(&mut self, key: &str, object: &mut A) -> Result<(), A::Error> {
+        match key {
+            "cells" => json::value(object, &mut *self.0),
+            "worksheets" => json::value(object, &mut Worksheets(&mut *self.0)),
+            _ => json::skip(object),
+        }
     }
 }
 
-/// An output as text.
-fn printed(output: &Value) -> String {
-    let words = match output.get("output_type").and_then(Value::as_str) {
-        Some("stream") => joined(output.get("text")),
-        Some("error" | "pyerr") => failure(output),
-        // Format 3 has the data beside the type.
-        _ => shown(output.get("data").unwrap_or(output)),
-    };
-    let lines: Vec<String> = without_colours(&words).lines().map(as_overwritten).collect();
-    sanitise(lines.join("\n").trim_end())
-}
+/// The list of worksheets in format 3.
+struct Worksheets<'a>(&'a mut Cells);
 
-/// The traceback of an error, or at least its name.
-fn failure(output: &Value) -> String {
-    let lines: Vec<&str> =
-        output.get("traceback").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str).collect();
-    if lines.is_empty() {
-        return format!("{}: {}", joined(output.get("ename")), joined(output.get("evalue")));
+impl Sink for Worksheets<'_> {
+    fn element<'de, A: SeqAccess<'de>>(&mut self, array: &mut A) -> Result<bool, A::Error> {
+        json::element(array, &mut Sheet(&mut *self.0))
     }
-    lines.join("\n")
 }
 
-/// Of the forms in which an output is there, the one that can be read; otherwise what it is.
-fn shown(data: &Value) -> String {
-    let Some(forms) = data.as_object() else { return String::new() };
-    let is_picture = |form: &String| form.starts_with("image/") || ["png", "jpeg", "svg"].contains(&form.as_str());
-    if forms.keys().any(is_picture) {
-        return "(a picture)".into();
+/// Adds each cell to the notebook as soon as it is parsed.
+#[derive(Default)]
+struct Cells {
+    notebook: Notebook,
+    count: u32,
+    /// Whether the file has a list of cells.
+    is_found: bool,
+    /// The limit that stopped the parser.
+    exceeded: Option<NotebookError>,
+}
+
+impl Sink for Cells {
+    fn element<'de, A: SeqAccess<'de>>(&mut self, array: &mut A) -> Result<bool, A::Error> {
+        self.is_found = true;
+        let mut cell = Cell::default();
+        if !json::element(array, &mut cell)? {
+            return Ok(false);
+        }
+        self.count += 1;
+        self.exceeded = self.notebook.add(self.count, &cell).err();
+        self.exceeded.map_or(Ok(true), |error| Err(A::Error::custom(error)))
     }
-    let readable = ["text/markdown", "text/plain", "text", "text/latex", "latex", "application/json"];
-    let found = readable.iter().filter_map(|form| forms.get(*form)).map(|text| match text {
-        Value::String(_) | Value::Array(_) => joined(Some(text)),
-        other => other.to_string(),
-    });
-    found.into_iter().find(|text| !text.trim().is_empty()).unwrap_or_else(|| {
-        let form = forms.keys().find(|form| form.contains('/') || *form == "html");
-        form.map(|form| format!("(an output that only a notebook shows: {form})")).unwrap_or_default()
-    })
 }
 
-/// Without the codes by which a terminal changes colours.
-fn without_colours(text: &str) -> String {
-    let mut pieces = text.split("\u{1b}[");
-    let mut plain = pieces.next().unwrap_or_default().to_owned();
-    for piece in pieces {
-        // A code ends with the first character that is no digit, separator or blank.
-        let end = piece.find(|c: char| ('@'..='~').contains(&c));
-        plain.push_str(end.map_or(piece, |end| &piece[end + 1..]));
+/// One cell.
+#[derive(Default)]
+struct Cell {
+    kind: String,
+    source: String,
+    outputs: Outputs,
+}
+
+impl Sink for Cell {
+    fn field<'de, A: MapAccess<'de>>(&mut self, key: &str, object: &mut A) -> Result<(), A::Error> {
+        match key {
+            "cell_type" => json::value(object, &mut self.kind),
+            "source" | "input" => json::value(object, &mut self.source),
+            "outputs" => json::value(object, &mut self.outputs),
+            _ => json::skip(object),
+        }
     }
-    plain
-}
-
-/// Returns what is left of a line that a program wrote several times over itself, as progress bars do.
-fn as_overwritten(line: &str) -> String {
-    line.rsplit('\r').find(|part| !part.is_empty()).unwrap_or_default().to_owned()
 }
 
 /// A line with pictures left out that are written into it as base64.
@@ -206,7 +237,7 @@ fn without_packed(line: &str) -> String {
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
-    use serde_json::json;
+    use serde_json::{Value, json};
 
     use super::*;
 
@@ -285,7 +316,7 @@ mod tests {
     #[test]
     fn other_json_is_no_notebook() {
         for text in ["{}", "[]", "{\"cells\": 3}", "x = 1", ""] {
-            assert_eq!(Notebook::read(text.as_bytes()), None, "{text}");
+            assert_eq!(Notebook::read(text.as_bytes()), Err(NotebookError::Invalid), "{text}");
         }
         assert!(is_notebook("hw/Walk.IPYNB") && !is_notebook("ipynb"));
     }
@@ -300,5 +331,24 @@ mod tests {
                 prop_assert_eq!(read.line_of(line.place), Some(at + 1));
             }
         }
+    }
+
+    #[test]
+    fn limits_are_named() {
+        let read = |cells: &str| Notebook::read(format!(r#"{{"cells":[{cells}{{}}]}}"#).as_bytes());
+        assert!(read(&"{},".repeat(19_999)).is_ok());
+        // The parser stops at the limit, so it never sees the syntax error.
+        let error = read(&("{},".repeat(20_001) + "oops")).unwrap_err();
+        assert_eq!(error.to_string(), "this notebook has more than 20000 cells");
+        let error = read(&format!(r#"{{"source":"{}"}},"#, r"\n".repeat(600_000))).unwrap_err();
+        assert_eq!(error.to_string(), "this notebook has more than 500000 lines");
+        assert_eq!(read(&" ".repeat(32 << 20)), Err(NotebookError::TooLarge));
+    }
+
+    #[test]
+    fn plot_data_is_skipped() {
+        let plot = json!({"application/vnd.plotly.v1+json": {"x": vec![0; 100_000]}, "text/plain": "Figure"});
+        let read = notebook(&json!([{"cell_type": "code", "source": 7, "outputs": [null, {"data": plot}]}]));
+        assert_eq!(read.text(), "-- cell 1: code --\n 1\n-- output --\nFigure\n");
     }
 }

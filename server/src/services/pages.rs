@@ -12,7 +12,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use lectern_extract::{ExtractError, Limits, Notebook, decode, is_notebook};
+use lectern_extract::{ExtractError, Limits, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, decode, is_notebook};
 use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1;
 use tokio::io::AsyncWriteExt as _;
@@ -200,27 +200,46 @@ async fn read_text<F: Future<Output = Fetched>>(
     chunk: &impl Fn(Vec<u8>) -> F,
     strict: bool,
 ) -> Result<Reading, Status> {
-    if file.size > MAX_TEXT_FILE_BYTES {
-        return Ok(Err("this text is longer than 8 MiB; download it to read it".into()));
+    let is_notebook = is_notebook(&file.name);
+    if is_notebook && file.size > MAX_NOTEBOOK_BYTES {
+        return Ok(Err(download_instead(NotebookError::TooLarge)));
     }
-    let mut bytes = Vec::new();
+    if !is_notebook && file.size > MAX_TEXT_FILE_BYTES {
+        return Ok(Err(text_too_long()));
+    }
+    let mut bytes = Vec::with_capacity(usize::try_from(file.size).unwrap_or_default());
     for digest in &file.chunk_digests {
         bytes.extend(chunk(digest.clone()).await?);
     }
-    let name = file.name.clone();
-    let reading = tokio::task::spawn_blocking(move || {
-        let text =
-            text_of(&name, &bytes).or_else(|| (!strict).then(|| String::from_utf8_lossy(&bytes).into_owned()))?;
-        Some(Arc::new(lectern_extract::paginate_text(&text).into_iter().map(to_proto).collect()))
-    });
-    let reading = reading.await.map_err(|error| errors::internal(&error.to_string()))?;
-    Ok(reading.ok_or_else(|| "this file is neither text nor PDF; download it, and open it with another program".into()))
+    let reading = tokio::task::spawn_blocking(move || paginate(&bytes, is_notebook, strict));
+    reading.await.map_err(|error| errors::internal(&error.to_string()))
 }
 
-/// A notebook by its cells, and any other text in the encoding that it has.
-fn text_of(name: &str, bytes: &[u8]) -> Option<String> {
-    let notebook = is_notebook(name).then(|| Notebook::read(bytes)).flatten();
-    notebook.map(|notebook| notebook.text().to_owned()).or_else(|| Some(decode(bytes)?.text))
+/// Splits a notebook or a text into pages. If `strict` is set, refuses bytes that are not text.
+fn paginate(bytes: &[u8], is_notebook: bool, strict: bool) -> Reading {
+    let pages = |text: &str| Arc::new(lectern_extract::paginate_text(text).into_iter().map(to_proto).collect());
+    let is_too_long = |length: usize| length as u64 > MAX_TEXT_FILE_BYTES;
+    match is_notebook.then(|| Notebook::read(bytes)) {
+        Some(Ok(notebook)) if is_too_long(notebook.text().len()) => Err(text_too_long()),
+        Some(Ok(notebook)) => Ok(pages(notebook.text())),
+        Some(Err(error)) if error != NotebookError::Invalid => Err(download_instead(error)),
+        _ if is_too_long(bytes.len()) => Err(text_too_long()),
+        _ => match decode(bytes) {
+            Some(decoded) => Ok(pages(&decoded.text)),
+            None if strict => {
+                Err("this file is neither text nor PDF; download it, and open it with another program".into())
+            }
+            None => Ok(pages(&String::from_utf8_lossy(bytes))),
+        },
+    }
+}
+
+fn text_too_long() -> Arc<str> {
+    download_instead(format_args!("this text is longer than {} MiB", MAX_TEXT_FILE_BYTES >> 20))
+}
+
+fn download_instead(reason: impl std::fmt::Display) -> Arc<str> {
+    format!("{reason}; download it to read it").into()
 }
 
 fn to_proto(page: lectern_extract::Page) -> v1::Page {
@@ -424,5 +443,15 @@ mod tests {
         assert_eq!(left, ["0", "2"]);
         cache.shrink(0, 2);
         assert!(cache.entries.is_empty());
+    }
+
+    #[test]
+    fn notebook_limit_counts_text_without_pictures() {
+        let large = "A".repeat(9 << 20);
+        let read = |cells: String| paginate(format!(r#"{{"cells":[{cells}]}}"#).as_bytes(), true, true);
+        let pages = read(format!(r#"{{"outputs":[{{"data":{{"image/png":"{large}"}}}}]}}"#)).unwrap();
+        assert!(pages[0].text.ends_with("(a picture)\n"));
+        assert!(read(format!(r#"{{"source":"{large}"}}"#)).unwrap_err().contains("longer than 8 MiB"));
+        assert!(read("{},".repeat(400_000) + "{}").unwrap_err().contains("more than 20000 cells"));
     }
 }

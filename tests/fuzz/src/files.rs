@@ -129,7 +129,7 @@ pub(crate) fn receipt(bytes: &[u8]) {
 
 /// A notebook: each line of its text belongs to a line of a cell.
 pub(crate) fn notebook(bytes: &[u8]) {
-    let Some(read) = Notebook::read(bytes) else { return };
+    let Ok(read) = Notebook::read(bytes) else { return };
     let lines = read.text().lines().count();
     for line in 1..=lines {
         let at = read.cell_line(line).expect("every line has a place");

@@ -69,7 +69,7 @@ async fn in_cell(file: &v1::FileRef, (cell, line): (u32, u32), session: &Session
         return Ok((cell, line));
     }
     let notebook = Notebook::read(&transfer::bytes_of(file, session).await?);
-    let place = notebook.and_then(|notebook| notebook.at_file_line(line));
+    let place = notebook.ok().and_then(|notebook| notebook.at_file_line(line));
     Ok(place.map_or((0, line), |place| (place.cell, place.line)))
 }
 

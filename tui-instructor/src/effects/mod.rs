@@ -216,8 +216,10 @@ pub enum FileText {
     Notebook(Notebook),
     /// Text that was taken out of it, page by page, or the names of what is in an archive: it still looks better outside.
     Pages(String),
-    /// No text, or too much: to be opened outside.
+    /// No text: to be opened outside.
     Other,
+    /// Too large or damaged, with the reason.
+    Refused(String),
     /// It could not be fetched.
     Failed(Failure),
 }

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use lectern_cli::{Session, archive, transfer};
-use lectern_extract::{Notebook, decode, is_notebook};
+use lectern_cli::{Session, archive, text, transfer};
+use lectern_extract::{MAX_NOTEBOOK_BYTES, Notebook, NotebookError, decode, is_notebook};
 use lectern_proto::v1;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
@@ -17,7 +17,7 @@ use crate::program::Instructor;
 
 /// Text of a file that is shown beside its grade: larger ones are opened outside.
 const SHOWN_BYTES: u64 = 512 * 1024;
-/// Archives that are fetched to list what is in them, and notebooks: most of these is pictures.
+/// Archives that are fetched to list what is in them.
 const ARCHIVE_BYTES: u64 = 16 * 1024 * 1024;
 /// Pages of a PDF that are shown.
 const SHOWN_PAGES: u32 = 50;
@@ -94,9 +94,16 @@ async fn file_text(env: &Env, file: &v1::FileRef) -> FileText {
         return pages_of(session, file).await;
     }
     let is_archive = archive::is_one(&file.name);
-    let most = if is_archive || is_notebook(&file.name) { ARCHIVE_BYTES } else { SHOWN_BYTES };
-    if file.size > most || (is_binary(&file.name) && !is_archive) {
+    if is_binary(&file.name) && !is_archive {
         return FileText::Other;
+    }
+    let max_bytes = match (is_archive, is_notebook(&file.name)) {
+        (true, _) => ARCHIVE_BYTES,
+        (_, true) => MAX_NOTEBOOK_BYTES,
+        _ => SHOWN_BYTES,
+    };
+    if file.size > max_bytes {
+        return too_large(max_bytes);
     }
     let fetched = async {
         let _alone = env.fetching.lock().await;
@@ -108,7 +115,7 @@ async fn file_text(env: &Env, file: &v1::FileRef) -> FileText {
     if let (true, Ok(bytes)) = (is_archive, &fetched) {
         return match archive::tree(&file.name, bytes) {
             Ok(tree) => FileText::Pages(tree),
-            Err(_) => FileText::Other,
+            Err(reason) => FileText::Refused(reason),
         };
     }
     match fetched {
@@ -119,11 +126,16 @@ async fn file_text(env: &Env, file: &v1::FileRef) -> FileText {
 
 /// A notebook by its cells, any other text in the encoding that it has.
 fn shown(name: &str, bytes: &[u8]) -> FileText {
-    let notebook = is_notebook(name).then(|| Notebook::read(bytes)).flatten();
-    match notebook {
-        Some(notebook) => FileText::Notebook(notebook),
-        None => decode(bytes).map_or(FileText::Other, |decoded| FileText::Text(decoded.text)),
+    match is_notebook(name).then(|| Notebook::read(bytes)) {
+        Some(Ok(notebook)) => FileText::Notebook(notebook),
+        Some(Err(error)) if error != NotebookError::Invalid => FileText::Refused(error.to_string()),
+        _ if bytes.len() as u64 > SHOWN_BYTES => too_large(SHOWN_BYTES),
+        _ => decode(bytes).map_or(FileText::Other, |decoded| FileText::Text(decoded.text)),
     }
+}
+
+fn too_large(max_bytes: u64) -> FileText {
+    FileText::Refused(format!("it is larger than {}", text::size(max_bytes)))
 }
 
 /// The text of a PDF, as the cluster's extractor reads it; none where it cannot.

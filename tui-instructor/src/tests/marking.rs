@@ -311,7 +311,7 @@ fn a_comment_on_a_notebook_goes_to_the_line_of_its_cell_and_stands_there() {
     let mut fake = Fake::new(Mood::Busy);
     let cells = br##"{"cells": [{"cell_type": "markdown", "source": ["# Tides"]},
         {"cell_type": "code", "source": ["h = [3, 1]\n", "max(h)"]}]}"##;
-    fake.notebook = Notebook::read(cells);
+    fake.notebook = Notebook::read(cells).ok();
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter enter enter v");
     program.assert_shows(" 2  max(h)");

@@ -1,7 +1,10 @@
 //! The lines of a notebook's file in which its cells have their sources. Notebooks are written with a line for each
 //! line of a cell, so a line of the file names a line of a cell.
 
-use super::CellLine;
+use super::{CellLine, MAX_LINES};
+
+/// The scan ends at values that are nested deeper.
+const MAX_DEPTH: usize = 1_000;
 
 /// The position of the scan.
 enum Inside {
@@ -16,7 +19,7 @@ pub fn sources(json: &str) -> Vec<(u32, CellLine)> {
     let (mut file_line, mut cell, mut line) = (1, 0, 1);
     let mut is_key = false;
     let mut rest = json.chars();
-    while let Some(c) = rest.next() {
+    while let Some(c) = rest.next().filter(|_| inside.len() <= MAX_DEPTH && found.len() <= MAX_LINES) {
         match c {
             '\n' => file_line += 1,
             '{' => {

@@ -113,6 +113,11 @@ impl GradingScreen {
             Some(FileText::Notebook(notebook)) => {
                 self.view_text(model, (&file.file_id, &file.name), notebook.text(), work, area, canvas);
             }
+            Some(FileText::Refused(reason)) => {
+                let notice = text::clean(&format!("{} is not shown here: {reason}.", file.name));
+                let hint = Line::styled("Press o to open it in your own viewer.", theme.dim);
+                canvas.lines(area, text::wrapped(&notice, area.width, theme.text).chain([hint]));
+            }
             Some(FileText::Failed(failure)) => placeholders::failed(failure, "the file", area, canvas),
             None if at < SHOWN_FILES => canvas.line(
                 area,

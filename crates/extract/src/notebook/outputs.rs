@@ -1,0 +1,133 @@
+//! Converts the outputs of a cell to text. Pictures and the data of interactive plots are skipped.
+
+use serde::de::{MapAccess, SeqAccess};
+
+use super::json::{self, Sink};
+use crate::text::sanitise;
+
+/// The formats that can be shown as text, best first.
+const READABLE: [&str; 6] = ["text/markdown", "text/plain", "text", "text/latex", "latex", "application/json"];
+
+/// The text of all outputs of a cell. Each line ends with a newline.
+#[derive(Default)]
+pub struct Outputs(pub String);
+
+impl Sink for Outputs {
+    fn element<'de, A: SeqAccess<'de>>(&mut self, array: &mut A) -> Result<bool, A::Error> {
+        let mut output = Output::default();
+        let found = json::element(array, &mut output)?;
+        let text = output.into_text();
+        if !text.is_empty() {
+            self.0.push_str(&text);
+            self.0.push('\n');
+        }
+        Ok(found)
+    }
+}
+
+/// One output.
+#[derive(Default)]
+struct Output {
+    kind: String,
+    error_name: String,
+    error_value: String,
+    traceback: Traceback,
+    data: Option<Formats>,
+    /// The other fields. Streams have their text here, and notebooks of format 3 their data.
+    inline: Formats,
+}
+
+impl Sink for Output {
+    fn field<'de, A: MapAccess<'de>>(&mut self, key: &str, object: &mut A) -> Result<(), A::Error> {
+        match key {
+            "output_type" => json::value(object, &mut self.kind),
+            "ename" => json::value(object, &mut self.error_name),
+            "evalue" => json::value(object, &mut self.error_value),
+            "traceback" => json::value(object, &mut self.traceback),
+            "data" => json::value(object, self.data.insert(Formats::default())),
+            _ => self.inline.field(key, object),
+        }
+    }
+}
+
+impl Output {
+    fn into_text(self) -> String {
+        let raw = match &*self.kind {
+            "error" | "pyerr" if self.traceback.0.is_empty() => format!("{}: {}", self.error_name, self.error_value),
+            "error" | "pyerr" => self.traceback.0,
+            _ => self.data.unwrap_or(self.inline).into_text(),
+        };
+        let mut text = String::new();
+        for line in without_colours(&raw).lines() {
+            text.push_str(as_overwritten(line));
+            text.push('\n');
+        }
+        sanitise(text.trim_end())
+    }
+}
+
+/// The lines of a traceback, which have no newlines of their own.
+#[derive(Default)]
+struct Traceback(String);
+
+impl Sink for Traceback {
+    fn element<'de, A: SeqAccess<'de>>(&mut self, array: &mut A) -> Result<bool, A::Error> {
+        let found = json::element(array, &mut self.0)?;
+        if found {
+            self.0.push('\n');
+        }
+        Ok(found)
+    }
+}
+
+/// The formats in which an output is stored.
+#[derive(Default)]
+struct Formats {
+    has_picture: bool,
+    /// In the order of [`READABLE`].
+    readable: [String; READABLE.len()],
+    /// The name of the first format.
+    first: Option<String>,
+}
+
+impl Sink for Formats {
+    fn field<'de, A: MapAccess<'de>>(&mut self, key: &str, object: &mut A) -> Result<(), A::Error> {
+        self.has_picture |= key.starts_with("image/") || matches!(key, "png" | "jpeg" | "svg");
+        if key.contains('/') || key == "html" {
+            self.first.get_or_insert_with(|| key.to_owned());
+        }
+        match READABLE.iter().position(|format| *format == key) {
+            Some(index) => json::value(object, &mut self.readable[index]),
+            None => json::skip(object),
+        }
+    }
+}
+
+impl Formats {
+    /// Returns the best readable format, or else says what kind of output this is.
+    fn into_text(self) -> String {
+        if self.has_picture {
+            return "(a picture)".into();
+        }
+        let readable = self.readable.into_iter().find(|text| !text.trim().is_empty());
+        let named = self.first.map(|format| format!("(an output that only a notebook shows: {format})"));
+        readable.or(named).unwrap_or_default()
+    }
+}
+
+/// Without the codes by which a terminal changes colours.
+fn without_colours(text: &str) -> String {
+    let mut pieces = text.split("\u{1b}[");
+    let mut plain = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        // A code ends with the first character that is no digit, separator or blank.
+        let end = piece.find(|c: char| ('@'..='~').contains(&c));
+        plain.push_str(end.map_or(piece, |end| &piece[end + 1..]));
+    }
+    plain
+}
+
+/// Returns what is left of a line that a program wrote several times over itself, as progress bars do.
+fn as_overwritten(line: &str) -> &str {
+    line.rsplit('\r').find(|part| !part.is_empty()).unwrap_or_default()
+}
