@@ -157,16 +157,19 @@ fn split_at_last_space(line: &str, word: &str) -> (String, String) {
 
 /// A line that no space divides is cut where it is full.
 fn break_long(line: &mut String, room: usize, lines: &mut Vec<String>) {
-    while line.width() > room {
-        let first = line.graphemes(true).next().map_or(0, str::len);
-        let cut = head(line, room).len().max(first);
-        if cut == line.len() {
-            // One character that is wider than the room.
-            return;
+    let mut start = 0;
+    loop {
+        let rest = &line[start..];
+        // A character that is wider than the room gets a line of its own.
+        let first = rest.graphemes(true).next().map_or(0, str::len);
+        let cut = head(rest, room).len().max(first);
+        if cut == rest.len() {
+            break;
         }
-        let rest = line.split_off(cut);
-        lines.push(std::mem::replace(line, rest));
+        lines.push(rest[..cut].to_owned());
+        start += cut;
     }
+    line.drain(..start);
 }
 
 /// A time in a zone: `Tue 1 Dec 23:59`, with the year where it is another one than now's.
@@ -303,5 +306,12 @@ mod tests {
         assert_eq!(time(now + 31 * 86_400_000, now, &TimeZone::UTC), "1 Jan 2026 23:59");
         assert_eq!(count(1_u32, "answer"), "1 answer");
         assert_eq!(count(2_u32, "answer"), "2 answers");
+    }
+
+    /// Measuring the rest of the word for each line would take 25 billion steps here.
+    #[test]
+    fn wraps_very_long_word() {
+        let lines = wrap(&"x".repeat(1_000_001), 20);
+        assert_eq!((lines.len(), lines[0].len(), &*lines[50_000]), (50_001, 20, "x"));
     }
 }

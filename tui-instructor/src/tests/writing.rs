@@ -434,3 +434,19 @@ fn a_user_who_only_looks_at_the_example_gives_no_rubric() {
     assert!(fake.changes.is_empty());
     program.assert_shows("so no rubric was saved");
 }
+
+#[test]
+fn unanswered_question_opens_at_its_beginning() {
+    for (count, is_at_beginning) in [(1, true), (2, false)] {
+        let message = v1::ThreadMessage { body: "A line.\n".repeat(100), ..Default::default() };
+        let conversation = Conversation { messages: vec![message; count], ..Conversation::default() };
+        let mut program: Harness<Instructor> =
+            Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), None, Role::Staff), NOW);
+        program.settle(|effect| {
+            let is_asked = matches!(effect, Effect::Shared(shared::Effect::Talk(talk::Effect::Thread { .. })));
+            let thread = || talk::Message::Thread(Ok(conversation.clone()));
+            is_asked.then(|| vec![Message::Shared(shared::Message::Talk(thread()))])
+        });
+        assert_eq!(program.screen().contains("This thread is"), is_at_beginning);
+    }
+}

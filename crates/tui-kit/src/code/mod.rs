@@ -51,6 +51,7 @@ type Open = Option<(&'static str, Kind)>;
 
 fn of_line(language: &Language, line: &str, open: &mut Open) -> Vec<Piece> {
     let mut pieces = Vec::new();
+    let mut unclosed = Vec::new();
     let mut at = 0;
     while at < line.len() {
         let (end, kind) = match *open {
@@ -61,7 +62,7 @@ fn of_line(language: &Language, line: &str, open: &mut Open) -> Vec<Piece> {
                 }
                 (end.unwrap_or(line.len()), Some(kind))
             }
-            None => next(language, line, at, open),
+            None => next(language, line, at, open, &mut unclosed),
         };
         pieces.extend(kind.map(|kind| (at..end, kind)));
         at = end;
@@ -70,7 +71,15 @@ fn of_line(language: &Language, line: &str, open: &mut Open) -> Vec<Piece> {
 }
 
 /// Returns where the piece that begins here ends, and what it is.
-fn next(language: &Language, line: &str, at: usize, open: &mut Open) -> (usize, Option<Kind>) {
+///
+/// `unclosed` collects the quotes that have no partner in the rest of the line, so that each is searched for once.
+fn next(
+    language: &Language,
+    line: &str,
+    at: usize,
+    open: &mut Open,
+    unclosed: &mut Vec<&'static str>,
+) -> (usize, Option<Kind>) {
     let rest = &line[at..];
     if language.line_comments.iter().any(|sign| rest.starts_with(sign)) && !is_in_word(line, at) {
         return (line.len(), Some(Kind::Comment));
@@ -93,10 +102,13 @@ fn next(language: &Language, line: &str, at: usize, open: &mut Open) -> (usize, 
     }
     if let Some(quote) = language.quotes.iter().find(|quote| rest.starts_with(**quote)) {
         // A quote that nothing ends is an apostrophe, a lifetime or a mistake: plain.
-        return match end_of(line, at + quote.len(), quote, true) {
-            Some(end) => (end, Some(Kind::Text)),
-            None => (at + quote.len(), None),
-        };
+        if !unclosed.contains(quote) {
+            if let Some(end) = end_of(line, at + quote.len(), quote, true) {
+                return (end, Some(Kind::Text));
+            }
+            unclosed.push(quote);
+        }
+        return (at + quote.len(), None);
     }
     let letter = rest.chars().next().expect("there is a rest");
     if letter.is_ascii_digit() && !is_in_word(line, at) {
@@ -201,5 +213,12 @@ mod tests {
                 }
             }
         }
+    }
+
+    /// Searching the line again for each quote would take 20 billion steps here.
+    #[test]
+    fn many_escaped_quotes() {
+        let line = r"\'".repeat(200_000) + " 7";
+        assert_eq!(pieces(language("a.py").unwrap(), &line), [[(400_001..400_002, Kind::Number)]]);
     }
 }

@@ -103,7 +103,8 @@ impl Shown {
 }
 
 fn broken(name: &str, body: &str, notes: &[Note], width: usize) -> Vec<Row> {
-    let body = text::clean_body(body);
+    // `text::wrap` expands tabs. Doing it first keeps each row a substring of its line.
+    let body = text::clean_body(body).replace('\t', "    ");
     let body = body.trim_end();
     let pieces = code::language(name).map(|language| code::pieces(language, body)).unwrap_or_default();
     let mut rows = Vec::new();
@@ -127,7 +128,8 @@ fn broken(name: &str, body: &str, notes: &[Note], width: usize) -> Vec<Row> {
 fn coloured(words: &str, begin: usize, pieces: &[code::Piece]) -> Vec<(Option<Kind>, String)> {
     let (mut parts, mut at, end) = (Vec::new(), begin, begin + words.len());
     let part = |from: usize, to: usize| words[from - begin..to - begin].to_owned();
-    for (range, kind) in pieces.iter().filter(|(range, _)| range.end > begin && range.start < end) {
+    let first = pieces.partition_point(|(range, _)| range.end <= begin);
+    for (range, kind) in pieces[first..].iter().take_while(|(range, _)| range.start < end) {
         let (from, to) = (range.start.max(begin), range.end.min(end));
         if from > at {
             parts.push((None, part(at, from)));
@@ -193,5 +195,13 @@ mod tests {
             };
             prop_assert_eq!(words("a.py"), words("a"));
         }
+    }
+
+    #[test]
+    fn long_line_with_tabs() {
+        let rows = broken("a.py", &"é\t1\t".repeat(50_000), &[], 20);
+        assert_eq!(rows.len(), 25_000);
+        let Row::Text(_, _, parts) = &rows[20_000] else { panic!("no text") };
+        assert_eq!(parts.iter().filter(|(kind, _)| *kind == Some(Kind::Number)).count(), 2);
     }
 }

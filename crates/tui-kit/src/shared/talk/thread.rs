@@ -496,7 +496,12 @@ impl<P: Shares> Screen<P> for ThreadScreen<P> {
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
         match P::shared(message) {
             Some(shared::Message::Talk(Message::Thread(result))) => {
+                let is_first_load = self.conversation.value().is_none();
                 if self.conversation.finish(request, result) {
+                    // A question without answers is read from its beginning, however long it is.
+                    if is_first_load && self.conversation.value().is_some_and(|loaded| loaded.messages.len() == 1) {
+                        self.scroll.to_start();
+                    }
                     self.mark(cx);
                     self.ask_tutor(false, cx);
                     self.recall_correction(cx);

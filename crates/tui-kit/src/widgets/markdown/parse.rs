@@ -5,12 +5,14 @@ use std::ops::Range;
 use pulldown_cmark::{Alignment, CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 use ratatui::style::Modifier;
 
-use super::html;
+use super::{html, table};
 use crate::text;
 use crate::widgets::reading::ink::{Ink, Run, Tone};
 
 /// Quotes and lists further in than this are drawn as deep as this.
 const DEEPEST: usize = 12;
+/// The maximum width of a footnote's name. Each block of the footnote has a copy of it.
+const MAX_FOOTNOTE_WIDTH: usize = 40;
 
 /// A block.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -95,11 +97,14 @@ pub enum Breaks {
 
 /// Reads a document, or a message.
 pub fn blocks(markdown: &str, breaks: Breaks) -> Vec<Block> {
-    let options = Options::ENABLE_TABLES
-        | Options::ENABLE_STRIKETHROUGH
+    let has_huge_table = table::exceeds_limits(markdown);
+    // A table that is drawn as text keeps its rows.
+    let breaks = if has_huge_table { Breaks::Lines } else { breaks };
+    let mut options = Options::ENABLE_STRIKETHROUGH
         | Options::ENABLE_TASKLISTS
         | Options::ENABLE_FOOTNOTES
         | Options::ENABLE_YAML_STYLE_METADATA_BLOCKS;
+    options.set(Options::ENABLE_TABLES, !has_huge_table);
     let mut builder = Builder::default();
     for (event, range) in Parser::new_ext(markdown, options).into_offset_iter() {
         match event {
@@ -122,6 +127,7 @@ struct Builder {
     lists: Vec<Option<u64>>,
     /// The next item is the first of a list that stands in no other.
     list_begins: bool,
+    /// For each open emphasis, its style combined with those around it.
     emphasis: Vec<Modifier>,
     /// Links that are open: target, and where their text begins.
     links: Vec<(String, usize)>,
@@ -175,7 +181,9 @@ impl Builder {
                 self.begin(Kind::Code);
             }
             Tag::BlockQuote(_) => self.enter(Mark::Quote),
-            Tag::FootnoteDefinition(name) => self.enter(Mark::Named(format!("[{}]", text::clean(&name)))),
+            Tag::FootnoteDefinition(name) => {
+                self.enter(Mark::Named(format!("[{}]", text::fit(&text::clean(&name), MAX_FOOTNOTE_WIDTH, "..."))));
+            }
             Tag::List(number) => {
                 self.close();
                 self.list_begins = self.lists.is_empty();
@@ -198,13 +206,13 @@ impl Builder {
             }
             Tag::TableHead | Tag::TableRow => self.table(|table, _| table.rows.push(Vec::new())),
             Tag::TableCell => self.cell = self.length(),
-            Tag::Emphasis => self.emphasis.push(Modifier::ITALIC),
-            Tag::Strong => self.emphasis.push(Modifier::BOLD),
-            Tag::Strikethrough => self.emphasis.push(Modifier::CROSSED_OUT),
+            Tag::Emphasis => self.emphasize(Modifier::ITALIC),
+            Tag::Strong => self.emphasize(Modifier::BOLD),
+            Tag::Strikethrough => self.emphasize(Modifier::CROSSED_OUT),
             Tag::Link { dest_url, .. } => {
                 self.ensure_open();
                 self.links.push((text::clean(&dest_url), self.length()));
-                self.emphasis.push(Modifier::UNDERLINED);
+                self.emphasize(Modifier::UNDERLINED);
             }
             Tag::Image { dest_url, .. } => {
                 self.ensure_open();
@@ -262,6 +270,11 @@ impl Builder {
         }
     }
 
+    fn emphasize(&mut self, modifier: Modifier) {
+        let outer = self.emphasis.last().copied().unwrap_or_default();
+        self.emphasis.push(outer | modifier);
+    }
+
     fn end_link(&mut self) {
         self.emphasis.pop();
         let (Some((target, start)), Some(block)) = (self.links.pop(), &self.open) else {
@@ -279,8 +292,12 @@ impl Builder {
         let (Some((address, start)), Some(block)) = (self.images.pop(), &mut self.open) else {
             return;
         };
+        // An image within an image only adds its description.
+        if !self.images.is_empty() {
+            return;
+        }
         let name = block.text.split_off(start);
-        block.runs.retain(|run| run.range.start < start);
+        block.runs.truncate(block.runs.partition_point(|run| run.range.start < start));
         self.push(&html::picture(&name, &address), Tone::Dim);
     }
 
@@ -311,7 +328,7 @@ impl Builder {
 
     fn open_block(&mut self, kind: Kind, with_gap: bool) {
         let leads: Vec<Lead> = self.leads.iter().take(DEEPEST).cloned().collect();
-        for lead in &mut self.leads {
+        for lead in self.leads.iter_mut().rev().take_while(|lead| lead.first) {
             lead.first = false;
         }
         let before = self.blocks.last().filter(|_| with_gap);
@@ -357,7 +374,7 @@ impl Builder {
             (Tone::Text, Kind::Table(table)) if table.rows.len() == 1 => Tone::Title,
             (tone, _) => tone,
         };
-        let modifier = self.emphasis.iter().copied().collect();
+        let modifier = self.emphasis.last().copied().unwrap_or_default();
         let (ink, range) = (Ink { tone, modifier }, start..block.text.len());
         if ink != Ink::default() && !range.is_empty() {
             block.runs.push(Run { range, ink });

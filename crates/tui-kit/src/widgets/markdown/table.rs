@@ -12,6 +12,33 @@ use crate::widgets::reading::wrap;
 const GAP: usize = 2;
 /// The least a column is narrowed to.
 const LEAST: usize = 6;
+/// The bytes of a name that are kept for each column of the screen.
+const MAX_BYTES_PER_COLUMN: usize = 16;
+/// The maximum number of columns.
+const MAX_COLUMNS: usize = 100;
+/// The number of cells that any document may have. A longer one may have a cell for every two bytes.
+const MIN_CELL_BUDGET: usize = 4_096;
+
+/// Returns true if the tables of a document have too many columns or cells to be drawn as tables.
+///
+/// This must be known before parsing: the parser fills short rows with empty cells, so 6 KB can have 250,000 cells.
+/// Counts every line after a delimiter row as a row, up to the next blank line.
+pub fn exceeds_limits(markdown: &str) -> bool {
+    let budget = MIN_CELL_BUDGET.max(markdown.len() / 2);
+    let (mut columns, mut cells) = (0, 0);
+    for line in markdown.lines().flat_map(|line| line.split('\r')) {
+        if line.bytes().all(|byte| matches!(byte, b' ' | b'\t')) {
+            columns = 0;
+        } else if line.contains('|') && line.bytes().all(|byte| b"|-:> \t".contains(&byte)) {
+            columns = columns.max(line.split('|').filter(|cell| cell.contains('-')).count());
+        }
+        cells += columns;
+        if columns > MAX_COLUMNS || cells > budget {
+            return true;
+        }
+    }
+    false
+}
 
 /// The rows of a table.
 pub fn rows(block: &Block, table: &Table, room: usize, plain: bool) -> Vec<Row> {
@@ -102,17 +129,24 @@ fn records(text: &str, table: &Table, room: usize) -> Vec<Row> {
         let cells = head.iter().flat_map(|cell| cell_lines(text, Some(cell), room));
         return cells.map(|line| Row(vec![Piece::Text(line)])).collect();
     }
+    // Each row repeats the names, so they are cut to the width once.
+    let names: Vec<String> = head.iter().map(|name| column_name(&text[name.clone()], room)).collect();
     let mut rows = Vec::new();
     for (index, cells) in body.iter().enumerate() {
         if index > 0 {
             rows.push(Row::default());
         }
         for (column, cell) in cells.iter().enumerate() {
-            let name = head.get(column).map_or("", |name| &text[name.clone()]).replace('\n', " ");
-            record(&mut rows, text, &name, cell, room);
+            record(&mut rows, text, names.get(column).map_or("", String::as_str), cell, room);
         }
     }
     rows
+}
+
+/// Returns a column's name on one line. Bytes are limited too, because combining marks have no width.
+fn column_name(name: &str, room: usize) -> String {
+    let name = &name[..name.floor_char_boundary(room * MAX_BYTES_PER_COLUMN)];
+    text::fit(&name.replace('\n', " "), room, "")
 }
 
 /// A cell after the name of its column; below it, where that leaves too little room.

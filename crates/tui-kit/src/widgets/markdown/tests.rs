@@ -239,3 +239,41 @@ fn code_that_is_pasted_into_a_message_keeps_its_indentation() {
     let shown: Vec<String> = message(text, 40, &dark()).iter().map(ToString::to_string).collect();
     assert_eq!(shown, ["while n != 1:", "    if n % 2 == 0:", "    n = n // 2", "", "• an item", "  goes on"]);
 }
+
+fn message_lines(markdown: &str) -> Vec<String> {
+    message(markdown, 80, &RenderContext::new(ThemeName::Dark, false)).iter().map(ToString::to_string).collect()
+}
+
+fn table_of(columns: usize, row: &str, rows: usize) -> String {
+    format!("{}|\n{}|\n{}", "|a".repeat(columns), "|-".repeat(columns), format!("{row}\n").repeat(rows))
+}
+
+#[test]
+fn huge_tables_are_drawn_as_text() {
+    for (columns, rows) in [(400, 1_590), (400, 1), (90, 1_590)] {
+        let lines = message_lines(&table_of(columns, "|b", rows));
+        assert!(lines.len() < rows + 30 && lines.last().unwrap() == "|b", "{columns} columns: {}", lines.len());
+    }
+    // Small tables share one budget.
+    assert!(table::exceeds_limits(&(table_of(50, "|b", 50) + "\n").repeat(10)));
+    assert!(table::exceeds_limits(&table_of(90, "|b", 500).replace('\n', "\r")));
+}
+
+#[test]
+fn long_table_stays_a_table() {
+    let markdown = table_of(8, "|1|2|3|4|5|6|7|8|", 3_000);
+    assert_eq!(message_lines(&markdown).last().unwrap(), "1  2  3  4  5  6  7  8");
+}
+
+#[test]
+fn nested_images_are_one_picture() {
+    let markdown = format!("{}a{}", "![".repeat(2_000), "](c)".repeat(2_000));
+    assert_eq!(message_lines(&markdown), ["[picture: a <c>]"]);
+}
+
+/// Scanning all styles for each image would take 10 billion steps here.
+#[test]
+fn many_images_keep_earlier_styles() {
+    let blocks = parse::blocks(&"*a*![*b*](c)".repeat(100_000), Breaks::Lines);
+    assert_eq!(blocks[0].runs.len(), 200_000);
+}

@@ -328,13 +328,11 @@ impl Reading {
     /// The first match from a row on, or else the first of all.
     fn step_from(&mut self, source: &impl Source, place: RowPosition) {
         let from = self.matches.partition_point(|found| found.section < place.section);
-        let mut at = from;
-        while let Some(found) = self.matches.get(at)
-            && found.section == place.section
-            && ink::row_of(&self.rows(source, found.section), found.range.start) < place.row
-        {
-            at += 1;
-        }
+        let is_above = |found: &Match| {
+            found.section == place.section
+                && ink::row_of(&self.rows(source, found.section), found.range.start) < place.row
+        };
+        let at = from + self.matches[from..].partition_point(is_above);
         let wrapped = if at < self.matches.len() { at } else { 0 };
         self.go_to_match(source, wrapped);
     }
