@@ -58,11 +58,6 @@ pub struct Junk {
 }
 
 impl Junk {
-    /// Tells whether a file, by its path in the folder, is part of it.
-    pub fn has(&self, name: &str) -> bool {
-        if self.name.ends_with('/') { name.starts_with(&self.name) } else { name == self.name }
-    }
-
     fn words(&self) -> String {
         match (self.is_secret, self.name.ends_with('/')) {
             (true, _) => format!("{} (may hold passwords)", self.name),
@@ -70,6 +65,12 @@ impl Junk {
             (false, false) => self.name.clone(),
         }
     }
+}
+
+/// Returns true if a file is part of some junk. `junk` must be sorted by name, as [`junk`] returns it.
+pub fn is_junk(junk: &[Junk], name: &str) -> bool {
+    let folders = name.match_indices('/').map(|(at, _)| &name[..=at]);
+    folders.chain([name]).any(|path| junk.binary_search_by(|junk| junk.name.as_str().cmp(path)).is_ok())
 }
 
 /// Names junk in one sentence: `node_modules/ (2 files), .env (may hold passwords)`.
@@ -143,7 +144,7 @@ pub fn files_of(directory: &Path, unwanted: &[String], args: &FolderArgs, sessio
     });
     let junk = junk(files.iter().map(|file| &*file.name));
     if !junk.is_empty() && leaves_out(&junk, args, session)? {
-        files.retain(|file| !junk.iter().any(|junk| junk.has(&file.name)));
+        files.retain(|file| !is_junk(&junk, &file.name));
     }
     if files.is_empty() {
         return Err(Error::local_file(format!("{} contains no files to submit", directory.display())));
@@ -221,7 +222,7 @@ pub fn handed_out(starter: Option<&Path>, paths: &[PathBuf]) -> Result<(Vec<Loca
         if !left_out.is_empty() {
             told.push(format!("left out of {}: {}", path.display(), named(left_out.into_iter())));
         }
-        let own = walk.files.into_iter().filter(|file| !junk.iter().any(|junk| junk.has(&file.name)));
+        let own = walk.files.into_iter().filter(|file| !is_junk(&junk, &file.name));
         let before = files.len();
         files.extend(own.map(|file| LocalFile { name: name.clone().unwrap_or_default() + &file.name, ..file }));
         if files.len() == before {
@@ -314,9 +315,9 @@ mod tests {
         fn each_file_is_in_one_piece_of_junk_at_most(names in prop::collection::btree_set("(a|node_modules|.env|pyvenv.cfg)(/(b|.venv|.env)){0,3}", 0..12)) {
             let found = junk(names.iter().map(|name| &**name));
             for name in &names {
-                prop_assert!(found.iter().filter(|junk| junk.has(name)).count() <= 1, "{name}: {found:?}");
+                prop_assert!(found.iter().filter(|junk| is_junk(std::slice::from_ref(*junk), name)).count() <= 1, "{name}: {found:?}");
             }
-            let in_them = names.iter().filter(|name| found.iter().any(|junk| junk.has(name))).count();
+            let in_them = names.iter().filter(|name| is_junk(&found, name)).count();
             prop_assert_eq!(found.iter().map(|junk| junk.files).sum::<usize>(), in_them);
         }
     }

@@ -1,6 +1,6 @@
 //! Local files before an upload: how they are found, named and digested.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::fmt;
 use std::fs::{self, File};
@@ -8,8 +8,9 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use ignore::WalkBuilder;
-use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::FileDeclaration;
+use lectern_proto::{MAX_FILE_BYTES, MAX_FILES, MAX_UPLOAD_BYTES};
+use tonic::Code;
 use unicode_normalization::UnicodeNormalization as _;
 
 use crate::ClientError;
@@ -238,11 +239,44 @@ fn too_large(path: &Path, limit: u64) -> ClientError {
     ClientError::local_file(format!("{} is larger than {} MiB, the limit for one file", path.display(), limit >> 20))
 }
 
+/// Refuses files that no upload can take, without reading them. The errors match those of the server.
+fn check_limits(files: &[LocalFile]) -> Result<(), ClientError> {
+    if files.len() > MAX_FILES {
+        let count = files.len();
+        let message =
+            format!("{count} files are too many for one upload; send at most {MAX_FILES}, or pack some together");
+        return Err(ClientError::refused(Code::ResourceExhausted, "TOO_MANY", message));
+    }
+    let mut total = 0;
+    for file in files {
+        // If the file cannot be examined, reading it will say why.
+        let size = file.path.metadata().map_or(0, |metadata| metadata.len());
+        if size > MAX_FILE_BYTES {
+            return Err(too_large(&file.path, MAX_FILE_BYTES));
+        }
+        total += size;
+    }
+    if total <= MAX_UPLOAD_BYTES {
+        return Ok(());
+    }
+    Err(ClientError::Refused {
+        code: Code::FailedPrecondition,
+        reason: "TOO_LARGE".into(),
+        message: format!("the files have {total} bytes together; at most {MAX_UPLOAD_BYTES} are allowed"),
+        metadata: BTreeMap::from([
+            ("limit".into(), MAX_UPLOAD_BYTES.to_string()),
+            ("actual".into(), total.to_string()),
+        ]),
+        rows: Vec::new(),
+    })
+}
+
 /// Digests `files`. `progress` gets the number of bytes read so far, over all files.
 pub async fn declare(
     files: &[LocalFile],
     progress: &(dyn Fn(u64) + Send + Sync),
 ) -> Result<Vec<FileDeclaration>, ClientError> {
+    check_limits(files)?;
     let mut declarations = Vec::with_capacity(files.len());
     let mut read_before = 0;
     for file in files {
@@ -382,5 +416,16 @@ mod tests {
         assert_eq!(declared[0].digest, blake3::hash(&bytes).as_bytes());
         let missing = declare(&[LocalFile::new(dir.path().join("none")).unwrap()], &|_| {}).await;
         assert_eq!(missing.unwrap_err().reason(), "LOCAL_FILE");
+    }
+
+    #[tokio::test]
+    async fn limits_are_checked_before_reading() {
+        let dir = tempfile::tempdir().unwrap();
+        let file = LocalFile::named(dir.path().join("large"), "large");
+        File::create(&file.path).unwrap().set_len(MAX_FILE_BYTES).unwrap();
+        for (count, reason) in [(11, "TOO_LARGE"), (MAX_FILES + 1, "TOO_MANY")] {
+            let error = declare(&vec![file.clone(); count], &|_| panic!("a file was read")).await.unwrap_err();
+            assert!(error.is_refused_for(reason), "{error}");
+        }
     }
 }

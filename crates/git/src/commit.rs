@@ -6,18 +6,23 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs::{self, File};
-use std::io::{self, BufRead as _, BufReader, Read as _, Write};
+use std::io::{self, BufRead, BufReader, Read as _, Write};
+use std::ops::Bound;
 use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
 use lectern_cli::{Error, Result, folder, output, text};
 use lectern_client::LocalFile;
-use lectern_proto::MAX_FILES;
+use lectern_proto::{MAX_FILES, MAX_UPLOAD_BYTES};
 
 /// The longest target of a link, and the largest pointer of Git LFS.
 const SMALL_BYTES: u64 = 4096;
 /// The number of links that lead to a file.
 const MOST_LINKS: usize = 8;
+/// The maximum number of files and folders that are listed. A commit of a few objects can name billions of files.
+const MAX_LISTED: usize = 20_000;
+/// The maximum length of a line in git's list.
+const MAX_LINE_BYTES: u64 = 4096;
 /// The number of problems that are named.
 const NAMED: usize = 5;
 /// How a file begins whose content is in Git LFS.
@@ -52,6 +57,9 @@ enum Target<'a> {
 /// Writes the files of a commit into a folder. Nothing is written if one of them cannot be submitted.
 pub fn files(commit: &str, into: &Path, most_bytes: u64) -> Result<Vec<LocalFile>> {
     let entries = list(commit)?;
+    let regular: Vec<&str> =
+        entries.iter().filter(|entry| entry.kind == Kind::File).map(|entry| &*entry.path).collect();
+    refuse(too_many(&regular).as_slice())?;
     let mut objects = Objects::open()?;
     let by_path: BTreeMap<&str, &Entry> = entries.iter().map(|entry| (&*entry.path, entry)).collect();
     let (mut wanted, mut problems) = (Vec::new(), Vec::new());
@@ -83,6 +91,11 @@ pub fn files(commit: &str, into: &Path, most_bytes: u64) -> Result<Vec<LocalFile
         wanted.push((entry, content));
     }
     problems.extend(too_many(&wanted.iter().map(|(entry, _)| &*entry.path).collect::<Vec<_>>()));
+    let total = wanted.iter().map(|(_, content)| content.bytes).fold(0, u64::saturating_add);
+    if total > MAX_UPLOAD_BYTES {
+        let (total, limit) = (text::size(total), text::size(MAX_UPLOAD_BYTES));
+        problems.push(format!("the files have {total} together, and a submission may have {limit}"));
+    }
     refuse(&problems)?;
     fs::create_dir_all(into).map_err(|error| Error::io(into, error))?;
     let mut files = Vec::new();
@@ -118,14 +131,41 @@ fn refuse(problems: &[String]) -> Result<()> {
 /// Lists the files, links and submodules of a commit.
 fn list(commit: &str) -> Result<Vec<Entry>> {
     let mut list = Command::new("git");
-    list.args(["ls-tree", "-r", "-z", "--long", "--full-tree", commit]).stdin(Stdio::null());
-    let listed = list.output().map_err(|error| Error::io("git", error))?;
-    if !listed.status.success() {
-        let why = String::from_utf8_lossy(&listed.stderr).trim().to_owned();
+    list.args(["ls-tree", "-r", "-t", "-z", "--long", "--full-tree", commit]);
+    list.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut git = list.spawn().map_err(|error| Error::io("git", error))?;
+    let entries = git.stdout.take().map_or(Ok(Vec::new()), |listed| read_list(BufReader::new(listed)));
+    if entries.is_err() {
+        // An error means that it has ended.
+        let _ = git.kill();
+    }
+    let ended = git.wait_with_output().map_err(|error| Error::io("git", error))?;
+    if entries.is_ok() && !ended.status.success() {
+        let why = String::from_utf8_lossy(&ended.stderr).trim().to_owned();
         return Err(Error::local_file(format!("the commit cannot be read: {why}")));
     }
-    let lines = listed.stdout.split(|byte| *byte == 0).filter(|line| !line.is_empty());
-    lines.map(read).collect()
+    entries
+}
+
+/// Reads the output of `git ls-tree`, up to [`MAX_LISTED`] lines. Folders are counted and skipped.
+fn read_list(mut listed: impl BufRead) -> Result<Vec<Entry>> {
+    let (mut entries, mut line) = (Vec::new(), Vec::new());
+    for _ in 0..=MAX_LISTED {
+        line.clear();
+        listed.by_ref().take(MAX_LINE_BYTES).read_until(0, &mut line).map_err(|error| Error::io("git", error))?;
+        match line.pop() {
+            None => return Ok(entries),
+            Some(0) if line.starts_with(b"040000 ") => {}
+            Some(0) => entries.push(read(&line)?),
+            Some(_) => return Err(Error::local_file("the commit has a path of 4 KiB or more; shorten it")),
+        }
+    }
+    let advice = folder::fullest(entries.iter().map(|entry| &*entry.path))
+        .map(|(folder, _)| format!(". `git rm -r --cached {folder}` takes {folder}/ out of the next commit"));
+    Err(Error::local_file(format!(
+        "the commit has over {MAX_LISTED} files and folders, and a submission may have {MAX_FILES} files{}",
+        advice.unwrap_or_default()
+    )))
 }
 
 /// Reads `MODE TYPE ID SIZE<TAB>PATH`.
@@ -163,7 +203,7 @@ fn end_of<'a>(
             Some(entry) if entry.kind == Kind::File => return Ok(Target::File(entry)),
             Some(entry) if entry.kind == Kind::Link => link = entry,
             Some(_) => return Ok(Target::Nothing("a link to a submodule")),
-            None if path.is_empty() || entries.keys().any(|name| is_below(name, &path)) => {
+            None if path.is_empty() || is_folder(entries, &path) => {
                 return Ok(Target::Nothing("a link to a directory"));
             }
             None => return Ok(Target::Nothing("a broken link")),
@@ -172,8 +212,10 @@ fn end_of<'a>(
     Ok(Target::Nothing("a link that leads to too many others"))
 }
 
-fn is_below(name: &str, folder: &str) -> bool {
-    name.strip_prefix(folder).is_some_and(|rest| rest.starts_with('/'))
+fn is_folder(entries: &BTreeMap<&str, &Entry>, path: &str) -> bool {
+    let prefix = format!("{path}/");
+    let mut after = entries.range::<str, _>((Bound::Included(&*prefix), Bound::Unbounded));
+    after.next().is_some_and(|(name, _)| name.starts_with(&prefix))
 }
 
 /// Returns where a link at `path` leads in the repository; `None` if it leaves it.
@@ -322,6 +364,19 @@ mod tests {
             if let Some(path) = joined(&path, &target) {
                 prop_assert!(!path.starts_with('/') && path.split('/').all(|part| part != ".." && part != "."));
             }
+        }
+    }
+
+    #[test]
+    fn listing_stops_at_limit() {
+        let (folder, file) = ("040000 tree 3b18 -\tdata\0", "100644 blob 3b18 1\tdata/a\0");
+        assert_eq!(read_list(format!("{folder}{file}").as_bytes()).unwrap().len(), 1);
+        for line in [folder, file] {
+            let listed = line.repeat(2 * MAX_LISTED);
+            let mut unread = listed.as_bytes();
+            let error = read_list(&mut unread).unwrap_err().to_string();
+            assert!(error.contains("may have 500 files"), "{error}");
+            assert_eq!(unread.len(), line.len() * (MAX_LISTED - 1));
         }
     }
 }

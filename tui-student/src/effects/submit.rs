@@ -164,7 +164,7 @@ pub(super) async fn send(session: &Session, offer: Offer, reply: &Reply<Student>
     let mut files = walk.files;
     if directory && !with_junk {
         let junk = folder::junk(files.iter().map(|file| &*file.name));
-        files.retain(|file| !junk.iter().any(|junk| junk.has(&file.name)));
+        files.retain(|file| !folder::is_junk(&junk, &file.name));
     }
     let what = HandIn { course: place.course, assignment: place.assignment, text, comment, files, directory };
     let on_stage = |stage: Stage<'_>| {

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use crossterm::event::KeyEvent;
-use lectern_cli::folder::{Junk, junk_in_words};
+use lectern_cli::folder::{Junk, is_junk, junk_in_words};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, Scope};
 use lectern_tui_kit::remote::{Failure, Remote, RequestId, Shown};
@@ -97,7 +97,7 @@ impl HandIn {
         let look = self.look.value();
         let junk = look.filter(|_| !self.with_junk).map(|look| &look.junk[..]).unwrap_or_default();
         let all = look.into_iter().flat_map(|look| &look.files);
-        all.filter(move |file| !junk.iter().any(|junk| junk.has(&file.name)))
+        all.filter(move |file| !is_junk(junk, &file.name))
     }
 
     /// Returns what is wrong with it, as far as can be known here.
