@@ -10,6 +10,8 @@ const EDGE_LINES: usize = 2;
 const ONE_IN: usize = 3;
 /// A heading has at most so many words.
 const HEADING_WORDS: usize = 10;
+/// A longer line is not a heading. Each chunk of a section has a copy of its heading.
+const MAX_HEADING_BYTES: usize = 1_000;
 
 /// Cuts Markdown at its headings. What stands before the first one has the material's title.
 pub fn of_markdown(title: &str, pages: &[Page]) -> Vec<Section> {
@@ -42,7 +44,8 @@ fn cut(title: &str, pages: &[Page], mut heading: impl FnMut(&str, &Around<'_>) -
         let (mut begin, mut at, mut before) = (0, 0, None);
         for line in page.text.split_inclusive('\n') {
             let end = at + line.len();
-            if let Some(title) = heading(line, &Around { before, after: &page.text[end..] }) {
+            let title = heading(line, &Around { before, after: &page.text[end..] });
+            if let Some(title) = title.filter(|title| title.len() <= MAX_HEADING_BYTES) {
                 end_page(&mut sections, page.number, &page.text[begin..at]);
                 sections.push(Section { title, pages: Vec::new() });
                 begin = at;
@@ -195,5 +198,11 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn overlong_heading_is_text() {
+        let sections = of_markdown("Notes", &[Page { number: 1, text: format!("# {}", "word ".repeat(1_000)) }]);
+        assert_eq!(sections.iter().map(|section| &*section.title).collect::<Vec<_>>(), ["Notes"]);
     }
 }

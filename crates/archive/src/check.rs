@@ -71,13 +71,12 @@ pub fn course(course: &Course) -> Result<()> {
     for (number, item) in (1..).zip(&course.items) {
         item.content().map_err(|message| Problem::new(format!("items.json, question {number}"), message))?;
     }
-    let is_quiz = |slug: &str| {
-        course.assignments.iter().any(|it| it.slug == slug && it.submission_types.iter().any(|kind| kind == "quiz"))
-    };
+    let quizzes = course.assignments.iter().filter(|it| it.submission_types.iter().any(|kind| kind == "quiz"));
+    let quizzes: BTreeSet<&str> = quizzes.map(|it| &*it.slug).collect();
     for quiz in &course.quizzes {
         let place = || format!("quizzes.json, {}", quiz.assignment);
         let settings = quiz.settings().map_err(|message| Problem::new(place(), message))?;
-        if !is_quiz(&quiz.assignment) {
+        if !quizzes.contains(&*quiz.assignment) {
             return Err(Problem::new(place(), "there is no such quiz"));
         }
         let pooled = settings.entries.iter().filter_map(|entry| entry.pool.as_ref()).flat_map(|pool| &pool.items);

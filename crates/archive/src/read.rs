@@ -124,7 +124,10 @@ fn entries(text: &[u8]) -> Result<BTreeMap<String, Entry>> {
             .ok_or_else(|| bad(format!("this release does not know `{}`; update Lectern", clean(&entry.path))))?;
         total = total.saturating_add(entry.size);
         if entry.size > limit || total > MAX_BYTES {
-            return Err(bad(format!("`{}` is larger than the limit when unpacked", clean(&entry.path))));
+            let (path, one, all) = (clean(&entry.path), limit >> 20, MAX_BYTES >> 30);
+            return Err(bad(format!(
+                "`{path}` is larger than the limit when unpacked: {one} MiB, or {all} GiB in all"
+            )));
         }
         // A file is asked for by the digest that it is named by.
         if entry.path.strip_prefix(FILES).is_some_and(|digest| digest != entry.digest) {
@@ -175,7 +178,7 @@ fn read_all<R: Read + Seek>(zip: &mut ZipArchive<R>, path: &str, limit: u64) -> 
     // The sizes in the archive are not trusted.
     file.take(limit + 1).read_to_end(&mut bytes).map_err(|error| Problem::new(path, error.to_string()))?;
     if bytes.len() as u64 > limit {
-        Err(Problem::new(path, "it is larger than the limit when unpacked"))
+        Err(Problem::new(path, format!("it is larger than the limit when unpacked: {} MiB", limit >> 20)))
     } else {
         Ok(bytes)
     }

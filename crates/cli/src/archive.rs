@@ -11,7 +11,7 @@ use crate::{packed, text};
 
 /// The number of names that are listed; the others are counted.
 const SHOWN: usize = 2_000;
-/// The number of names that are read.
+/// The maximum number of entries.
 const MOST: usize = 50_000;
 /// The size to which a compressed tar may unpack while its names are read.
 const UNPACKED: u64 = 512 * 1024 * 1024;
@@ -23,6 +23,9 @@ const NAME: usize = 1_000;
 const DEPTH: usize = 40;
 /// The size of a block in a tar.
 const BLOCK: usize = 512;
+/// The marks of folders and files in a [`sort_key`].
+const FOLDER: char = '\u{1}';
+const FILE: char = '\u{2}';
 
 /// Tells by the name of a file whether it is an archive that can be listed.
 pub fn is_one(name: &str) -> bool {
@@ -52,7 +55,7 @@ pub fn tree(name: &str, bytes: &[u8]) -> Result<String, String> {
     let entries = match kind(name) {
         Some(Kind::Zip) => of_zip(bytes),
         Some(Kind::Tar) => of_tar(bytes),
-        Some(Kind::TarGz) => of_tar(MultiGzDecoder::new(bytes).take(UNPACKED)),
+        Some(Kind::TarGz) => of_tar(MultiGzDecoder::new(bytes)),
         None => return Err("this is not an archive".into()),
     };
     Ok(drawn(&entries.map_err(|error| format!("the archive cannot be read: {error}"))?))
@@ -66,10 +69,15 @@ fn entry(mut name: String, size: Option<u64>) -> Entry {
     (name.split_off(end), size)
 }
 
+fn check_count(entries: usize) -> io::Result<()> {
+    if entries > MOST { Err(io::Error::other(format!("it has more than {MOST} entries"))) } else { Ok(()) }
+}
+
 fn of_zip(bytes: &[u8]) -> io::Result<Vec<Entry>> {
     let mut archive = ZipArchive::new(Cursor::new(bytes))?;
     let mut entries = Vec::new();
-    for at in 0..archive.len().min(MOST) {
+    check_count(archive.len())?;
+    for at in 0..archive.len() {
         let file = archive.by_index_raw(at)?;
         let name = packed::name_of(file.name_raw());
         if !packed::is_of_the_system(&name) {
@@ -81,15 +89,19 @@ fn of_zip(bytes: &[u8]) -> io::Result<Vec<Entry>> {
 }
 
 fn of_tar(mut tar: impl Read) -> io::Result<Vec<Entry>> {
-    let (mut entries, mut long) = (Vec::new(), None);
+    let (mut entries, mut long, mut total) = (Vec::new(), None, 0_u64);
     // An empty archive has blocks, too. A file without a whole block is no archive.
     let mut first = [0; BLOCK];
     tar.read_exact(&mut first)?;
     let mut tar = first.as_slice().chain(tar);
     let mut header = [0; BLOCK];
-    while entries.len() < MOST && read_whole(&mut tar, &mut header)? && header.iter().any(|byte| *byte != 0) {
+    while read_whole(&mut tar, &mut header)? && header.iter().any(|byte| *byte != 0) {
         let size = number(&header[124..136]).ok_or_else(|| io::Error::other("a size in it is not a number"))?;
         let padded = size.div_ceil(BLOCK as u64).saturating_mul(BLOCK as u64);
+        total = total.saturating_add(padded).saturating_add(BLOCK as u64);
+        if total > UNPACKED {
+            return Err(io::Error::other(format!("it unpacks to more than {} MiB", UNPACKED >> 20)));
+        }
         match header[156] {
             // A name that is too long for the next header.
             b'L' | b'x' if size <= LONG_NAME => {
@@ -108,6 +120,7 @@ fn of_tar(mut tar: impl Read) -> io::Result<Vec<Entry>> {
                 let name = long.take().unwrap_or(short);
                 let is_dir = kind == b'5' || name.ends_with('/');
                 entries.push(entry(name, (!is_dir).then_some(size)));
+                check_count(entries.len())?;
             }
         }
         if io::copy(&mut (&mut tar).take(padded), &mut io::sink())? < size {
@@ -146,44 +159,45 @@ fn path_of_pax(records: &str) -> Option<String> {
     records.lines().find_map(record)
 }
 
-/// The contents of a directory by name.
-#[derive(Default)]
-struct Folder {
-    folders: BTreeMap<String, Folder>,
-    files: BTreeMap<String, u64>,
+/// Returns a key that sorts paths as the tree lists them, folders before files.
+///
+/// Each part has a leading [`FOLDER`] or [`FILE`], and ends with a NUL. Cleaned names contain none of these.
+fn sort_key((path, size): &Entry) -> String {
+    let parts: Vec<&str> = path.split(['/', '\\']).filter(|part| !part.is_empty() && *part != ".").collect();
+    let mut key = String::new();
+    for (index, part) in parts.iter().enumerate().skip(parts.len().saturating_sub(DEPTH)) {
+        key.push(if size.is_some() && index + 1 == parts.len() { FILE } else { FOLDER });
+        key.push_str(&text::clean(part));
+        key.push('\0');
+    }
+    key
 }
 
+/// Draws the tree from sorted paths. A node for each folder would take a kilobyte for two bytes of a name.
 fn drawn(entries: &[Entry]) -> String {
-    let mut root = Folder::default();
-    for (path, size) in entries {
-        let mut parts: Vec<String> =
-            path.split(['/', '\\']).filter(|part| !part.is_empty() && *part != ".").map(text::clean).collect();
-        let too_deep = parts.len().saturating_sub(DEPTH);
-        parts.drain(..too_deep);
-        let file = size.and_then(|size| Some((parts.pop()?, size)));
-        let folder = parts.into_iter().fold(&mut root, |folder, part| folder.folders.entry(part).or_default());
-        folder.files.extend(file);
+    let sorted: BTreeMap<String, Option<u64>> = entries.iter().map(|entry| (sort_key(entry), entry.1)).collect();
+    let (mut lines, mut hidden, mut previous) = (Vec::new(), 0, "");
+    for (key, size) in &sorted {
+        let parts = || key.split_terminator('\0');
+        let shared = parts().zip(previous.split_terminator('\0')).take_while(|(own, other)| own == other).count();
+        for (depth, part) in parts().enumerate().skip(shared) {
+            if lines.len() == SHOWN {
+                hidden += 1;
+                continue;
+            }
+            let (indent, name) = ("  ".repeat(depth), &part[1..]);
+            lines.push(match size.filter(|_| part.starts_with(FILE)) {
+                Some(size) => format!("{indent}{name}  ({})", text::size(size)),
+                None => format!("{indent}{name}/"),
+            });
+        }
+        previous = key.as_str();
     }
-    let mut lines = Vec::new();
-    draw(&root, 0, &mut lines);
     let files = entries.iter().filter(|(_, size)| size.is_some()).count();
     let bytes = entries.iter().filter_map(|(_, size)| *size).fold(0, u64::saturating_add);
-    let more = match lines.len().saturating_sub(SHOWN) {
-        0 => String::new(),
-        more => format!("\n... and {more} more lines"),
-    };
-    lines.truncate(SHOWN);
+    let more = if hidden == 0 { String::new() } else { format!("\n... and {hidden} more lines") };
     let count = text::count(u32::try_from(files).unwrap_or(u32::MAX), "file", "files");
     format!("{count}, {} unpacked\n\n{}{more}", text::size(bytes), lines.join("\n"))
-}
-
-fn draw(folder: &Folder, depth: usize, lines: &mut Vec<String>) {
-    let indent = "  ".repeat(depth);
-    for (name, inner) in &folder.folders {
-        lines.push(format!("{indent}{name}/"));
-        draw(inner, depth + 1, lines);
-    }
-    lines.extend(folder.files.iter().map(|(name, size)| format!("{indent}{name}  ({})", text::size(*size))));
 }
 
 #[cfg(test)]
@@ -285,5 +299,20 @@ mod tests {
                 let _ = tree(name, &bytes);
             }
         }
+    }
+
+    #[test]
+    fn limits_are_named() {
+        let error = tree("a.tar", &header("a", b'0', 0).repeat(MOST + 1)).unwrap_err();
+        assert!(error.ends_with("it has more than 50000 entries"), "{error}");
+        let error = tree("a.tar", &header("a", b'0', 600 << 20)).unwrap_err();
+        assert!(error.ends_with("it unpacks to more than 512 MiB"), "{error}");
+    }
+
+    #[test]
+    fn lines_over_the_limit_are_counted() {
+        let entries: Vec<Entry> = (0..100).map(|top| (format!("{top}/{}f", "d/".repeat(28)), Some(1))).collect();
+        let drawn = drawn(&entries);
+        assert_eq!((drawn.lines().count(), drawn.lines().last()), (SHOWN + 3, Some("... and 1000 more lines")));
     }
 }

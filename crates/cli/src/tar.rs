@@ -43,7 +43,7 @@ pub fn unpack(path: &Path, into: &Path) -> Result<()> {
 }
 
 fn entries(mut archive: impl Read, into: &Path) -> io::Result<()> {
-    let mut long = LongNames::default();
+    let (mut long, mut total) = (LongNames::default(), 0);
     for _ in 0..MOST_ENTRIES {
         let mut header = [0; BLOCK];
         archive.read_exact(&mut header)?;
@@ -52,6 +52,10 @@ fn entries(mut archive: impl Read, into: &Path) -> io::Result<()> {
             return io::copy(&mut archive, &mut io::sink()).map(drop);
         }
         let size = size_of_entry(&header).ok_or_else(|| io::Error::other("it is damaged"))?;
+        total += BLOCK as u64 + size.next_multiple_of(BLOCK as u64);
+        if total >= MOST_BYTES {
+            return Err(io::Error::other("it unpacks to over 2 GiB"));
+        }
         let mut content = archive.by_ref().take(size);
         match header[156] {
             kind @ (b'L' | b'K' | b'x') if size <= MOST_HEADER_BYTES => {
@@ -204,5 +208,16 @@ mod tests {
         pack(root.path(), &["--absolute-names", "--transform=s,^./,../,"]);
         unpack(&root.path().join("archive"), &root.path().join("out")).unwrap();
         assert!(root.path().join("out/a.py").exists() && !root.path().join("a.py").exists());
+    }
+
+    #[test]
+    fn huge_entry_is_refused_by_its_header() {
+        let mut header = [0; BLOCK];
+        header[0] = b'a';
+        header[124..135].copy_from_slice(format!("{MOST_BYTES:011o}").as_bytes());
+        let sum = header.iter().map(|byte| u32::from(*byte)).sum::<u32>() + 8 * u32::from(b' ');
+        header[148..154].copy_from_slice(format!("{sum:06o}").as_bytes());
+        let root = tempfile::tempdir().unwrap();
+        assert_eq!(entries(&header[..], root.path()).unwrap_err().to_string(), "it unpacks to over 2 GiB");
     }
 }

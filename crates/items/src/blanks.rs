@@ -43,7 +43,7 @@ impl<'a> Gap<'a> {
     /// All of them. An answer that is never closed ends the search.
     fn all(text: &'a str) -> Vec<Self> {
         let (mut gaps, mut from): (Vec<Self>, usize) = (Vec::new(), 0);
-        let last = text.rfind('}').unwrap_or(0);
+        let last = plain(text).filter(|(_, c)| *c == '}').last().map_or(0, |(at, _)| at);
         while let Some(start) = text[from..last].find('{').map(|at| from + at) {
             let gap = Self::at(text, start);
             from = gap.as_ref().map_or(start + 1, |gap| gap.place.end).min(last);

@@ -1,5 +1,6 @@
 //! The content of another system's file: the questions that can be used, and notes on the others.
 
+use std::collections::HashSet;
 use std::fmt;
 
 use lectern_proto::v1::ItemContent;
@@ -84,7 +85,8 @@ pub(crate) fn quote_long(text: &str) -> String {
 }
 
 fn shortened(text: &str, most: usize) -> String {
-    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let spaced = text.split_whitespace().flat_map(|word| std::iter::once(' ').chain(word.chars()));
+    let words: String = spaced.skip(1).take(most + 1).collect();
     match words.char_indices().nth(most) {
         Some((end, _)) => format!("“{}…”", words[..end].trim_end()),
         None => format!("“{words}”"),
@@ -147,7 +149,7 @@ impl Passage {
 
 /// Returns what to say of pictures and files that do not come along. `find` gives their names in the archive.
 pub(crate) fn of_missing(missing: &[Missing], find: impl Fn(&str) -> Option<String>) -> Vec<String> {
-    let mut remarks: Vec<String> = Vec::new();
+    let (mut remarks, mut seen) = (Vec::new(), HashSet::new());
     for Missing { kind, source } in missing {
         let remark = match (&**source, find(source)) {
             ("", _) => format!("a {kind} inside the question was not imported; add it as a material"),
@@ -159,7 +161,7 @@ pub(crate) fn of_missing(missing: &[Missing], find: impl Fn(&str) -> Option<Stri
                 format!("the {kind} {source} was not imported, because it is not in this file; add it as a material")
             }
         };
-        if !remarks.contains(&remark) {
+        if seen.insert(remark.clone()) {
             remarks.push(remark);
         }
     }

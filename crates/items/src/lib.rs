@@ -9,6 +9,7 @@ mod gift;
 mod html;
 mod imported;
 mod item_file;
+mod limits;
 mod moodle;
 mod moodle_xml;
 mod names;
@@ -83,7 +84,7 @@ pub fn read_questions(mut source: impl Read + Seek, format: Option<Format>) -> R
         return Err(Problem::new(1, format!("the file is larger than {} MiB", MAX_TEXT_BYTES >> 20)));
     }
     match format.map_or_else(|| recognise(&bytes), Ok)? {
-        Format::Gift => Ok(gift::read(&bytes)),
+        Format::Gift => gift::read(&bytes),
         Format::MoodleXml => moodle_xml::read(&bytes),
         Format::Qti => qti::read_file(&bytes),
     }

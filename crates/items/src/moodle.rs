@@ -1,12 +1,15 @@
 //! The features that Moodle's formats share: weighted answers, categories, and texts between questions.
 
+use std::collections::HashSet;
+
 use lectern_grading::decimal::Decimal;
 use lectern_proto::POINT;
 use lectern_proto::v1::{ItemContent, ItemKind, ItemOption, NumericAnswer};
 
 use crate::html::Missing;
 use crate::imported::{Imported, Location, Note, Passage, Question, of_missing, quote};
-use crate::parts;
+use crate::limits::Budget;
+use crate::{Problem, parts};
 
 /// An answer, and the part of the points that it gives.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -171,17 +174,18 @@ pub(crate) struct File {
     topic: String,
     passage: Option<Passage>,
     /// Pictures that are in the file, by their names.
-    pictures: Vec<String>,
+    pictures: HashSet<String>,
+    budget: Budget,
     is_told_of_weights: bool,
 }
 
 impl File {
-    pub(crate) fn with(pictures: Vec<String>) -> Self {
+    pub(crate) fn with(pictures: HashSet<String>) -> Self {
         Self { pictures, ..Self::default() }
     }
 
     fn of_missing(&self, missing: &[Missing]) -> Vec<String> {
-        of_missing(missing, |path| self.pictures.iter().find(|name| *name == path).cloned())
+        of_missing(missing, |path| self.pictures.get(path).cloned())
     }
 
     pub(crate) fn note(&mut self, line: usize, message: impl Into<String>, left_out: usize) {
@@ -203,11 +207,24 @@ impl File {
         self.passage = Some(Passage::new(words, Location::line(line)));
     }
 
-    /// A question, or several that it became, or why it is left out.
-    pub(crate) fn question(&mut self, read: Result<Vec<Draft>, String>, asked: &str, tags: &[String], line: usize) {
+    /// Adds a question, or several that it became, or why it is left out. Fails if the file exceeds a limit.
+    pub(crate) fn question(
+        &mut self,
+        read: Result<Vec<Draft>, String>,
+        asked: &str,
+        tags: &[String],
+        line: usize,
+    ) -> Result<(), Problem> {
         match read {
-            Ok(drafts) => drafts.into_iter().for_each(|draft| self.take(draft, tags, line)),
-            Err(why) => self.note(line, format!("{why} ({})", quote(asked)), 1),
+            Ok(drafts) => drafts.into_iter().try_for_each(|draft| {
+                self.take(draft, tags, line);
+                self.budget.check()
+            }),
+            Err(why) => {
+                self.note(line, format!("{why} ({})", quote(asked)), 1);
+                self.budget.add_skipped();
+                self.budget.check()
+            }
         }
     }
 
@@ -226,6 +243,7 @@ impl File {
         if let Some(passage) = &mut self.passage {
             passage.put_before(&mut draft.item);
         }
+        self.budget.add(&draft.item);
         self.imported.questions.push(Question { content: draft.item, place: Location::line(line) });
     }
 

@@ -7,7 +7,7 @@ use crate::html::{Format, Missing, to_markdown};
 use crate::imported::{Imported, quote};
 use crate::moodle::{Draft, File, Given, percent};
 use crate::xml::{self, Element};
-use crate::{Problem, blanks, numbers, parts};
+use crate::{Problem, blanks, limits, numbers, parts};
 
 /// The questions of a file.
 pub(crate) fn read(bytes: &[u8]) -> Result<Imported, Problem> {
@@ -28,7 +28,7 @@ pub(crate) fn read(bytes: &[u8]) -> Result<Imported, Problem> {
                 let tags = element.child("tags").map(|tags| tags.all("tag")).unwrap_or_default();
                 let tags: Vec<String> = tags.into_iter().map(|tag| text(tag).to_owned()).collect();
                 let read = question(element, kind, asked.clone(), missing);
-                file.question(read, &asked, &tags, element.line);
+                file.question(read, &asked, &tags, element.line)?;
             }
         }
     }
@@ -59,6 +59,7 @@ fn format(element: &Element) -> Format {
 
 /// Reads a question, which may become several, or says why it is left out.
 fn question(element: &Element, kind: &str, asked: String, missing: Vec<Missing>) -> Result<Vec<Draft>, String> {
+    limits::check_element(element)?;
     let mut draft = Draft { missing, ..Draft::default() };
     draft.item.prompt = asked;
     draft.item.feedback = words(element, "generalfeedback", &mut draft.missing);

@@ -41,6 +41,7 @@ pub(crate) fn of_pairs(whole: &ItemContent, pairs: &[(String, String)]) -> Resul
     partners.dedup();
     let asked: Vec<&(String, String)> = pairs.iter().filter(|(asked, _)| !asked.is_empty()).collect();
     check(&whole.prompt, asked.len(), "pairs")?;
+    crate::limits::check_answers(partners.len())?;
     if asked.is_empty() || partners.len() < 2 || partners.contains(&"") {
         return Err("a matching question was left out: it needs two pairs with different answers".into());
     }

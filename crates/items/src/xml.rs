@@ -10,6 +10,7 @@ use crate::html::named_character;
 
 const MAX_DEPTH: usize = 64;
 const MAX_ELEMENTS: usize = 500_000;
+const MAX_ATTRIBUTES: usize = 100;
 /// The elements with text for people, in QTI and in Moodle's XML. Some hold HTML that is not escaped.
 const TEXTS: [&str; 2] = ["mattext", "text"];
 
@@ -48,7 +49,13 @@ impl Element {
         found
     }
 
-    fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Self)) {
+    /// Returns the number of elements in it, however deep, including itself.
+    pub(crate) fn count(&self) -> usize {
+        1 + self.children.iter().map(Self::count).sum::<usize>()
+    }
+
+    /// Calls `each` for all elements in it, however deep.
+    pub(crate) fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Self)) {
         for child in &self.children {
             each(child);
             child.visit(each);
@@ -86,6 +93,9 @@ pub(crate) fn parse(text: &str) -> Result<Element, Problem> {
         let before = position(&reader);
         let line = lines.at(before);
         let event = reader.read_event().map_err(|error| Problem::new(line, format!("this is not XML: {error}")))?;
+        // Only the outermost text keeps its markup. Nested ones would each copy the same bytes.
+        let keeps_markup = matches!(event, Event::End(_))
+            && open.iter().position(|(element, _)| TEXTS.contains(&&*element.name)) == Some(open.len() - 1);
         let (top, begins) = open.last_mut().expect("the document is never closed");
         match event {
             Event::Start(tag) => {
@@ -99,7 +109,7 @@ pub(crate) fn parse(text: &str) -> Result<Element, Problem> {
                 top.children.push(element);
             }
             Event::End(_) => {
-                if TEXTS.contains(&&*top.name) && !top.children.is_empty() {
+                if keeps_markup && !top.children.is_empty() {
                     text[*begins..before].clone_into(&mut top.markup);
                 }
                 let (closed, _) = open.pop().expect("the reader matches the ends");
@@ -121,7 +131,11 @@ pub(crate) fn parse(text: &str) -> Result<Element, Problem> {
             Event::Eof => break,
         }
         if open.len() > MAX_DEPTH || elements > MAX_ELEMENTS {
-            return Err(Problem::new(line, "the file is nested too deeply, or has too many elements"));
+            let limits = format!("at most {MAX_DEPTH} levels and {MAX_ELEMENTS} elements");
+            return Err(Problem::new(
+                line,
+                format!("the file is nested too deeply, or has too many elements ({limits})"),
+            ));
         }
     }
     let line = lines.line;
@@ -140,6 +154,9 @@ fn element(tag: &BytesStart<'_>, line: usize) -> Result<Element, Problem> {
     // Within texts is HTML, whose attributes may have no quotes.
     for attribute in tag.html_attributes() {
         let attribute = attribute.map_err(|error| Problem::new(line, format!("this is not XML: {error}")))?;
+        if element.attributes.len() == MAX_ATTRIBUTES {
+            return Err(Problem::new(line, format!("an element has more than {MAX_ATTRIBUTES} attributes")));
+        }
         let value = attribute.normalized_value(XmlVersion::Implicit1_0);
         let value = value.map_or_else(|_| attribute.value.to_string(), std::borrow::Cow::into_owned);
         element.attributes.push((attribute.key.as_ref().to_owned(), value));

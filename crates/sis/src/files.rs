@@ -1,13 +1,14 @@
 //! Files that were handed over, and what is to be said of them.
 
+use std::collections::BTreeSet;
 use std::io::{Cursor, Read as _};
 
-use lectern_table::{Csv, Doubt, Lines};
+use lectern_table::{Csv, Doubt, Lines, check_size};
 use zip::ZipArchive;
 
 /// Bytes that the tables in one zip file may unpack to.
 const UNPACKED: u64 = 64 << 20;
-/// Files of a zip file that are looked at.
+/// The maximum number of files in a zip file.
 const MEMBERS: usize = 1000;
 
 /// A file by its name in messages.
@@ -48,11 +49,13 @@ pub struct Note {
 pub(crate) struct Notes<'a> {
     pub file: &'a str,
     pub notes: Vec<Note>,
+    /// The messages of [`Notes::once`].
+    seen: BTreeSet<String>,
 }
 
 impl<'a> Notes<'a> {
     pub(crate) fn new(file: &'a str) -> Self {
-        Self { file, notes: Vec::new() }
+        Self { file, notes: Vec::new(), seen: BTreeSet::new() }
     }
 
     fn add(&mut self, line: u64, subject: &str, message: String, left_out: bool) {
@@ -66,7 +69,7 @@ impl<'a> Notes<'a> {
 
     /// Something is done in a way that should be known. Said once, of the first line.
     pub(crate) fn once(&mut self, line: u64, message: &str) {
-        if !self.notes.iter().any(|note| note.message == message) {
+        if self.seen.insert(message.into()) {
             self.add(line, "", message.into(), false);
         }
     }
@@ -100,24 +103,33 @@ impl Sheet {
 }
 
 /// The files, with those in zip files in their place.
-pub(crate) fn unpacked(files: &[File]) -> Vec<File> {
+pub(crate) fn unpacked(files: &[File]) -> Result<Vec<File>, Refused> {
     let mut all = Vec::new();
     for file in files {
-        // Workbooks are zip files, too, and are refused by their name.
+        let refused = |problem: String| Refused { file: file.name.clone(), problem };
         let is_packed = file.bytes.starts_with(b"PK\x03\x04");
-        match members(&file.bytes).filter(|members| is_packed && !members.is_empty()) {
-            Some(members) => all.extend(members),
-            None => all.push(file.clone()),
+        let archive = is_packed.then(|| ZipArchive::new(Cursor::new(&*file.bytes)).ok()).flatten();
+        if archive.as_ref().is_some_and(|archive| archive.len() > MEMBERS) {
+            return Err(refused(format!("has more than {MEMBERS} files; pack only the tables")));
         }
+        // Workbooks are zip files, too, and are refused by their name.
+        let Some(members) = archive.and_then(members).filter(|members| !members.is_empty()) else {
+            all.push(file.clone());
+            continue;
+        };
+        if members.iter().map(|member| member.bytes.len() as u64).sum::<u64>() > UNPACKED {
+            return Err(refused(format!("unpacks to more than {} MiB; split it into smaller files", UNPACKED >> 20)));
+        }
+        check_size(members.iter().map(|member| &*member.bytes)).map_err(|problem| refused(problem.to_string()))?;
+        all.extend(members);
     }
-    all
+    Ok(all)
 }
 
-/// The tables in a zip file; none where it cannot be read.
-fn members(bytes: &[u8]) -> Option<Vec<File>> {
-    let mut archive = ZipArchive::new(Cursor::new(bytes)).ok()?;
-    let (mut members, mut room) = (Vec::new(), UNPACKED);
-    for at in 0..archive.len().min(MEMBERS) {
+/// The tables in a zip file; none where it cannot be read. Reads at most one byte more than [`UNPACKED`].
+fn members(mut archive: ZipArchive<Cursor<&[u8]>>) -> Option<Vec<File>> {
+    let (mut members, mut room) = (Vec::new(), UNPACKED + 1);
+    for at in 0..archive.len() {
         let member = archive.by_index(at).ok()?;
         let path = member.name().ok()?.replace('\\', "/");
         let name = path.rsplit('/').next().unwrap_or_default().to_owned();
@@ -131,5 +143,5 @@ fn members(bytes: &[u8]) -> Option<Vec<File>> {
         room -= bytes.len() as u64;
         members.push(File { name, bytes });
     }
-    (room > 0).then_some(members)
+    Some(members)
 }

@@ -135,7 +135,7 @@ pub(crate) fn tell_lines(notes: &mut Notes<'_>, behind: u64) {
 /// Reads accounts out of Canvas's `users.csv`, or another list of people.
 pub fn read_people(files: &[File]) -> Result<People, Refused> {
     let mut people = People::default();
-    for file in unpacked(files) {
+    for file in unpacked(files)? {
         people.add(&Sheet::open(&file)?)?;
     }
     Ok(people)

@@ -141,7 +141,7 @@ pub fn read_roster(enrollments: &[File], others: &[File], now: Timestamp) -> Res
     let is_packed = |file: &File| file.bytes.starts_with(b"PK\x03\x04");
     for (files, is_main) in [(enrollments, true), (others, false)] {
         for packed in files {
-            for file in unpacked(std::slice::from_ref(packed)) {
+            for file in unpacked(std::slice::from_ref(packed))? {
                 let sheet = Sheet::open(&file)?;
                 let columns = Columns::take(&sheet.name, &mut sheet.lines.clone())?;
                 let kind = if is_main && !is_packed(packed) { Kind::Enrollments } else { Kind::of(&columns) };

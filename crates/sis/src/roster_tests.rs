@@ -160,3 +160,17 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn zip_limits_are_named() {
+    let refusal = |count: usize, content: &str| {
+        let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
+        for number in 0..count {
+            writer.start_file(format!("{number}.csv"), SimpleFileOptions::default()).unwrap();
+            writer.write_all(content.as_bytes()).unwrap();
+        }
+        read_people(&[file("sis.zip", writer.finish().unwrap().into_inner())]).unwrap_err().to_string()
+    };
+    assert!(refusal(1_001, "login_id").starts_with("sis.zip has more than 1000 files"));
+    assert!(refusal(3, &"a\n".repeat(200_000)).starts_with("sis.zip has more than 500000 rows"));
+}

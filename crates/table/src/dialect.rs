@@ -6,7 +6,7 @@ use crate::Problem;
 use crate::split::{line_at, split};
 
 /// Separators. Where two fit alike, the first counts: text has more commas in it than anything else.
-const DELIMITERS: [u8; 4] = [b'\t', b';', b'|', b','];
+pub(crate) const DELIMITERS: [u8; 4] = [b'\t', b';', b'|', b','];
 /// Rows that are looked at.
 const ROWS: usize = 500;
 

@@ -9,6 +9,7 @@
 mod cells;
 mod dialect;
 mod numbers;
+mod size;
 mod split;
 mod text;
 mod write;
@@ -17,6 +18,7 @@ pub use cells::{clean, fold, is_shortened, narrow, unguarded, whole_id};
 pub use lectern_encoding::Doubt;
 use lectern_encoding::decode_names;
 pub use numbers::{Number, Numbers, Unreadable};
+pub use size::check_size;
 pub use split::{Line, Lines, Split, line_at, split};
 pub use write::{one_row_a_line, to_csv};
 
@@ -35,6 +37,12 @@ pub enum Problem {
     /// No cell has any text.
     #[error("is empty; its first line must name the columns")]
     Empty,
+    /// The file has too many rows.
+    #[error("has more than {} rows; split it into smaller files", size::MAX_ROWS)]
+    TooManyRows,
+    /// The file has too many cells.
+    #[error("has more than {} cells; remove columns, or split it into smaller files", size::MAX_CELLS)]
+    TooManyCells,
 }
 
 /// The text of a file, and how it was saved.
@@ -51,6 +59,7 @@ impl Csv {
         if let Some(kind) = text::other_kind(bytes) {
             return Err(Problem::NotText(kind));
         }
+        check_size([bytes])?;
         let decoded = decode_names(bytes);
         let (doubt, mut text) = (decoded.doubt(), decoded.text.into_owned());
         text::remove_fence(&mut text);
@@ -78,6 +87,7 @@ impl Csv {
     /// Its lines with every cell [cleaned](clean). There is at least one.
     pub fn clean_lines(&self) -> Result<Lines, Problem> {
         let mut lines = self.lines();
+        size::check_area(&lines)?;
         for cell in lines.iter_mut().flat_map(|line| &mut line.cells) {
             *cell = clean(cell);
         }

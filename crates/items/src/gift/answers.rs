@@ -68,7 +68,8 @@ fn marks(text: &str) -> (Vec<(Mark, usize, usize)>, Vec<String>) {
     let mut others = Vec::new();
     for (at, sign) in signs {
         // `~=` is a right answer: nothing stands between the two.
-        match marks.last_mut().filter(|(mark, _, begin)| *mark == Mark::Wrong && text[*begin..at].trim().is_empty()) {
+        match marks.last_mut().filter(|(mark, _, begin)| *mark == Mark::Wrong && text[*begin..at].trim_end().is_empty())
+        {
             Some(last) if sign == '=' => *last = (Mark::Right, last.1, at + 1),
             _ if begins(at, sign) => marks.push((if sign == '=' { Mark::Right } else { Mark::Wrong }, at, at + 1)),
             _ => others.push((at, sign)),

@@ -1,12 +1,17 @@
 //! The questions of a file, one by one, also where people forgot the empty lines between them or put some into them.
 
 use std::ops::Range;
+use std::rc::Rc;
 
 use super::question::places;
 use super::text::plain;
+use crate::Problem;
+use crate::limits::{MAX_QUESTIONS, too_many_questions};
 
 /// Lines that are looked at to see whether an answer goes on behind an empty line.
 const AHEAD: usize = 100;
+/// The maximum number of parts. Each question may have a category before it.
+const MAX_PARTS: usize = 2 * MAX_QUESTIONS;
 
 /// A part of a file.
 #[derive(Debug, PartialEq, Eq)]
@@ -23,7 +28,7 @@ pub(super) struct Block {
     /// The number of each line.
     pub lines: Vec<usize>,
     /// From `// [tag:loops]`, which Moodle writes before a question.
-    pub tags: Vec<String>,
+    pub tags: Rc<Vec<String>>,
     /// Braces that are open.
     pub depth: usize,
 }
@@ -58,12 +63,12 @@ impl Block {
         };
         let ends = places.windows(2).filter_map(line_after).chain([self.text.len()]);
         let (mut start, mut line) = (0, 0);
-        for end in ends {
+        for end in ends.take(MAX_PARTS + 1) {
             let text = self.text[start..end].trim_end_matches('\n');
             let lines = crate::newlines(&self.text.as_bytes()[start..end]);
             if !text.trim().is_empty() {
                 let lines = vec![self.lines[line]];
-                parts.push(Part::Block(Self { text: text.to_owned(), lines, tags: self.tags.clone(), depth: 0 }));
+                parts.push(Part::Block(Self { text: text.to_owned(), lines, tags: Rc::clone(&self.tags), depth: 0 }));
             }
             (start, line) = (end, line + lines);
         }
@@ -71,10 +76,13 @@ impl Block {
 }
 
 /// Divides a file.
-pub(super) fn split(text: &str) -> Vec<Part> {
+pub(super) fn split(text: &str) -> Result<Vec<Part>, Problem> {
     let lines: Vec<&str> = text.lines().collect();
     let (mut parts, mut block) = (Vec::new(), Block::default());
     for (at, line) in lines.iter().enumerate() {
+        if parts.len() > MAX_PARTS {
+            break;
+        }
         let trimmed = line.trim();
         if trimmed.is_empty() {
             if block.depth > 0 && goes_on(&lines[at + 1..]) {
@@ -83,7 +91,7 @@ pub(super) fn split(text: &str) -> Vec<Part> {
                 std::mem::take(&mut block).cut(&mut parts);
             }
         } else if trimmed.starts_with("//") {
-            block.tags.extend(tags(trimmed));
+            Rc::make_mut(&mut block.tags).extend(tags(trimmed));
         } else if let Some(path) = trimmed.strip_prefix("$CATEGORY:") {
             std::mem::take(&mut block).cut(&mut parts);
             parts.push(Part::Category(path.trim().to_owned()));
@@ -96,7 +104,7 @@ pub(super) fn split(text: &str) -> Vec<Part> {
         }
     }
     block.cut(&mut parts);
-    parts
+    if parts.len() > MAX_PARTS { Err(too_many_questions()) } else { Ok(parts) }
 }
 
 /// Returns whether an answer that is open at an empty line ends before the next one begins.

@@ -23,19 +23,20 @@ pub(crate) use answers::weight;
 use blocks::{Block, Part};
 pub(crate) use text::{find, plain, unescape};
 
+use crate::Problem;
 use crate::encoding::{Decoded, decode};
 use crate::html::Format;
 use crate::imported::Imported;
 use crate::moodle::File;
 
 /// The questions of a file.
-pub(crate) fn read(bytes: &[u8]) -> Imported {
+pub(crate) fn read(bytes: &[u8]) -> Result<Imported, Problem> {
     let Decoded { text, doubt } = decode(bytes);
     let (mut file, mut texts) = (File::default(), Vec::new());
     if let Some(doubt) = doubt {
         file.note(doubt.line, doubt.message, 0);
     }
-    for part in blocks::split(&text) {
+    for part in blocks::split(&text)? {
         match part {
             Part::Category(path) => {
                 begin_passage(&mut file, &mut texts);
@@ -46,12 +47,12 @@ pub(crate) fn read(bytes: &[u8]) -> Imported {
                 let block = with_question(block, &mut texts);
                 begin_passage(&mut file, &mut texts);
                 let asked = question::without_title(&block.text);
-                file.question(question::read(&block.text), asked, &block.tags, block.lines[0]);
+                file.question(question::read(&block.text), asked, &block.tags, block.lines[0])?;
             }
         }
     }
     begin_passage(&mut file, &mut texts);
-    file.finish()
+    Ok(file.finish())
 }
 
 /// An answer behind an empty line belongs to the texts before it.
@@ -65,7 +66,7 @@ fn with_question(block: Block, texts: &mut Vec<Block>) -> Block {
     Block {
         text: words,
         lines: texts[0].lines.clone(),
-        tags: [texts[0].tags.clone(), block.tags].concat(),
+        tags: [&texts[0].tags[..], &block.tags[..]].concat().into(),
         ..Block::default()
     }
 }

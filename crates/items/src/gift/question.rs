@@ -10,7 +10,7 @@ use crate::BLANK;
 use crate::html::{Format, Missing, to_markdown};
 use crate::imported::quote;
 use crate::moodle::{Draft, Given};
-use crate::{numbers, parts};
+use crate::{limits, numbers, parts};
 
 /// A text without its title, `::like this::`.
 pub(super) fn without_title(text: &str) -> &str {
@@ -61,6 +61,7 @@ fn format(text: &str, own: Format) -> (Format, &str) {
 
 /// Reads a question, which may become several, or says why it is left out.
 pub(super) fn read(text: &str) -> Result<Vec<Draft>, String> {
+    limits::check_text(text)?;
     let body = without_title(text);
     let places = places(body).map_err(|why| format!("a question was left out: {why}"))?;
     let place = match &*places {

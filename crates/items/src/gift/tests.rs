@@ -3,6 +3,10 @@ use proptest::prelude::*;
 
 use super::*;
 
+fn read(bytes: &[u8]) -> Imported {
+    super::read(bytes).unwrap()
+}
+
 fn items(text: &str) -> Vec<ItemContent> {
     read(text.as_bytes()).questions.into_iter().map(|question| question.content).collect()
 }

@@ -78,12 +78,15 @@ fn escaped(text: &str) -> String {
         from = at + 1;
     }
     out += &text[from..];
-    while let Some(start) = out.find(";base64,") {
-        let data = &out[start + 8..];
-        let length = data.find(|c: char| !(c.is_ascii_alphanumeric() || "+/=%\n ".contains(c))).unwrap_or(data.len());
-        out.replace_range(start..start + 8 + length, "");
-    }
-    out
+    without_base64(&out)
+}
+
+/// Removes the data of pictures that are embedded in a text.
+pub(crate) fn without_base64(text: &str) -> String {
+    let mut pieces = text.split(";base64,");
+    let first = pieces.next().unwrap_or_default();
+    let is_data = |c: char| c.is_ascii_alphanumeric() || "+/=%\n ".contains(c);
+    std::iter::once(first).chain(pieces.map(|piece| piece.trim_start_matches(is_data))).collect()
 }
 
 struct Writer {
@@ -337,10 +340,8 @@ fn code(text: &str) -> String {
 /// A block of code; nothing without code.
 fn fenced(text: &str) -> String {
     let code = text.strip_prefix('\n').unwrap_or(text).trim_end();
-    let mut fence = "```".to_owned();
-    while code.contains(&fence) {
-        fence.push('`');
-    }
+    let longest_run = code.split(|c| c != '`').map(str::len).max().unwrap_or(0);
+    let fence = "`".repeat(longest_run.max(2) + 1);
     if code.is_empty() { String::new() } else { format!("{fence}\n{code}\n{fence}") }
 }
 

@@ -168,6 +168,9 @@ pub(super) fn is_void(name: &str) -> bool {
     VOID.contains(&name)
 }
 
+/// A tag with more attributes is read as text. The tokenizer compares each attribute with all others.
+const MAX_ATTRIBUTES: usize = 100;
+
 /// A tag as it stands in a text.
 struct Found {
     name: String,
@@ -179,9 +182,13 @@ struct Found {
 
 /// The places of every `<` that begins a tag, a comment or a declaration.
 pub(super) fn tags(text: &str) -> Vec<usize> {
+    // Knowing the last ends avoids a search to the end of the text for each tag or comment that is never closed.
+    let text = &text[..text.rfind('>').map_or(0, |at| at + 1)];
+    let comments_end = text.rfind("-->").unwrap_or(0);
     let (mut found, mut from) = (Vec::<Found>::new(), 0);
     while let Some(at) = text[from..].find('<').map(|at| at + from) {
-        let tag = comment(text, at).or_else(|| tag(text, at));
+        let is_unclosed = at >= comments_end && text[at..].starts_with("<!--");
+        let tag = if is_unclosed { None } else { comment(text, at).or_else(|| tag(text, at)) };
         from = tag.as_ref().map_or(at + 1, |(_, range)| range.end);
         found.extend(tag.map(|(found, _)| found));
     }
@@ -226,7 +233,7 @@ fn tag(text: &str, at: usize) -> Option<(Found, Range<usize>)> {
 
 /// Returns what comes after the attributes of a tag, and whether it ends with `/>`; none if these are no attributes.
 fn attributes(mut rest: &str) -> Option<(&str, bool)> {
-    loop {
+    for _ in 0..=MAX_ATTRIBUTES {
         let trimmed = rest.trim_start();
         if let Some(after) = trimmed.strip_prefix("/>") {
             return Some((after, true));
@@ -250,9 +257,10 @@ fn attributes(mut rest: &str) -> Option<(&str, bool)> {
         let value = value.trim_start();
         rest = match value.chars().next().filter(|quote| ['"', '\''].contains(quote)) {
             Some(quote) => &value[1 + value[1..].find(quote)? + 1..],
-            None => &value[value.find(|c: char| c.is_whitespace() || c == '>')?..],
+            None => &value[value.find(|c: char| c.is_whitespace() || "<>".contains(c))?..],
         };
     }
+    None
 }
 
 #[cfg(test)]

@@ -7,6 +7,8 @@ use super::tree::Element;
 
 /// Cells that one cell may stand for.
 const WIDEST: usize = 20;
+/// A table that would be larger with straight columns is written without padding.
+const MAX_PADDED_BYTES: usize = 16 * 1024;
 
 impl Writer {
     pub(super) fn table(&mut self, table: &Element) -> String {
@@ -51,8 +53,15 @@ fn grid(cells: &[Vec<String>], columns: usize) -> String {
     let in_line = |cell: &String| cell.split_whitespace().collect::<Vec<_>>().join(" ").replace('|', "\\|");
     let rows: Vec<Vec<String>> = cells.iter().map(|row| row.iter().map(in_line).collect()).collect();
     let cell = |row: &[String], at: usize| row.get(at).cloned().unwrap_or_default();
-    let width = |at: usize| rows.iter().map(|row| cell(row, at).width()).max().unwrap_or(0).max(3);
-    let widths: Vec<usize> = (0..columns).map(width).collect();
+    let mut widths = vec![3; columns];
+    for row in &rows {
+        for (width, cell) in widths.iter_mut().zip(row) {
+            *width = cell.width().max(*width);
+        }
+    }
+    if widths.iter().map(|width| width + 3).sum::<usize>().saturating_mul(rows.len()) > MAX_PADDED_BYTES {
+        return unpadded(rows, columns);
+    }
     let line = |row: &Vec<String>| {
         let padded = widths.iter().enumerate().map(|(at, width)| {
             let cell = cell(row, at);
@@ -65,4 +74,11 @@ fn grid(cells: &[Vec<String>], columns: usize) -> String {
     let dashes: Vec<String> = widths.iter().map(|width| "-".repeat(*width)).collect();
     lines.insert(1, format!("| {} |", dashes.join(" | ")));
     lines.join("\n")
+}
+
+/// Writes a table whose size follows that of its cells. Markdown needs all columns only in the head.
+fn unpadded(mut rows: Vec<Vec<String>>, columns: usize) -> String {
+    rows[0].resize(columns, String::new());
+    rows.insert(1, vec!["---".into(); columns]);
+    rows.iter().map(|row| format!("| {} |", row.join(" | "))).collect::<Vec<_>>().join("\n")
 }

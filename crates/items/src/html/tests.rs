@@ -151,3 +151,22 @@ proptest! {
         prop_assert_eq!(html(&text), words);
     }
 }
+
+#[test]
+fn large_table_is_not_padded() {
+    let source =
+        format!("<table><tr><td>{}{}{}</table>", "w".repeat(2_000), "<td>a".repeat(200), "<tr><td>b".repeat(500));
+    let markdown = html(&source);
+    assert!(markdown.len() < source.len() && markdown.ends_with("\n| b |"), "{} bytes", markdown.len());
+}
+
+/// Searching the rest of the text again for each repetition would take billions of steps here.
+#[test]
+fn unclosed_constructs_are_text() {
+    for piece in ["<!--", "<![", "<a.=", "<q x="] {
+        let text = piece.repeat(50_000) + " ?>";
+        assert!(names::tags(&text).len() <= 1, "{piece}");
+    }
+    assert_eq!(fenced(&"`".repeat(200_000)).len(), 600_004);
+    assert_eq!(without_base64(&"a;base64,QUJD.".repeat(100_000)), "a.".repeat(100_000));
+}

@@ -8,8 +8,8 @@ use super::scoring::{feedback_of, is_for_right, is_general, rules, wanted};
 use crate::BLANK;
 use crate::html::{Format, Missing, to_markdown};
 use crate::imported::quote;
-use crate::numbers;
 use crate::xml::Element;
+use crate::{limits, numbers};
 
 /// A question that can be taken.
 #[derive(Default)]
@@ -113,6 +113,7 @@ fn by_response(item: &Element, response: &Element) -> Result<Kind, String> {
 
 /// Reads an item, which may become several questions, or says why it is left out.
 pub(super) fn read(item: &Element, points: Option<&str>) -> Result<Vec<Read>, String> {
+    limits::check_element(item)?;
     let kind = kind(item)?;
     let mut read = Read::default();
     read.item = ItemContent { prompt: read.prompt(item), difficulty: 1, ..ItemContent::default() };
@@ -136,6 +137,7 @@ pub(super) fn passage(item: &Element, missing: &mut Vec<Missing>) -> String {
 impl Read {
     /// Takes the answers, and what is said about them.
     pub(super) fn answers(&mut self, item: &Element, kind: Kind) -> Result<(), String> {
+        limits::check_answers(item.all("response_label").len())?;
         match kind {
             Kind::Choice => self.choices(item, ItemKind::Choice)?,
             Kind::Choices => self.choices(item, ItemKind::Choices)?,

@@ -17,6 +17,7 @@ use lectern_proto::v1::ItemContent;
 use crate::Problem;
 use crate::html::{Format, to_markdown};
 use crate::imported::{Imported, Location, Note, Passage, Question, of_missing, quote, quote_long};
+use crate::limits::{Budget, MAX_ELEMENTS, too_many_elements};
 use crate::xml::Element;
 use package::{Document, Package};
 
@@ -27,10 +28,16 @@ const NO_BANK: &str = "unfiled questions";
 pub(crate) fn read_archive(source: impl Read + Seek) -> Result<Imported, Problem> {
     let mut package = Package::open(source).map_err(|why| Problem::new(1, why))?;
     let sources = package.sources().map_err(|why| Problem::new(1, why))?;
-    let (mut documents, mut notes) = (Vec::new(), Vec::new());
+    let (mut documents, mut notes, mut elements) = (Vec::new(), Vec::new(), 0);
     for name in sources {
         match package.document(&name) {
-            Ok(document) => documents.push(document),
+            Ok(document) => {
+                elements += document.root.count();
+                if elements > MAX_ELEMENTS {
+                    return Err(too_many_elements());
+                }
+                documents.push(document);
+            }
             Err(message) => notes.push(Note { place: Location { file: name, line: 1 }, message, left_out: 1 }),
         }
     }
@@ -40,6 +47,7 @@ pub(crate) fn read_archive(source: impl Read + Seek) -> Result<Imported, Problem
     for document in &documents {
         let before = reading.imported.questions.len();
         reading.document(document);
+        reading.budget.check()?;
         if reading.imported.questions.len() > before {
             quizzes.push(&*document.name);
         }
@@ -56,6 +64,7 @@ pub(crate) fn read_file(bytes: &[u8]) -> Result<Imported, Problem> {
     let document = package::read("", bytes)?;
     let mut reading = Reading::new(std::slice::from_ref(&document), |_| None);
     reading.document(&document);
+    reading.budget.check()?;
     Ok(reading.finish())
 }
 
@@ -85,6 +94,7 @@ struct Reading<F> {
     /// Questions that were taken, by their names in the bank: they stand in quizzes, too. One may have become several.
     known: HashMap<(String, usize), Known>,
     twice: usize,
+    budget: Budget,
     /// The texts that questions name as theirs, by their own names.
     stimuli: BTreeMap<String, Passage>,
     passage: Option<Passage>,
@@ -126,6 +136,7 @@ impl<F: Fn(&str) -> Option<String>> Reading<F> {
             banks: banks.map(|bank| bank.attribute("ident").to_owned()).collect(),
             known: HashMap::new(),
             twice: 0,
+            budget: Budget::default(),
             stimuli: BTreeMap::new(),
             passage: None,
         }
@@ -189,6 +200,10 @@ impl<F: Fn(&str) -> Option<String>> Reading<F> {
             self.draw(selection, within);
         }
         for child in &section.children {
+            // The caller reports the limit.
+            if self.budget.check().is_err() {
+                return;
+            }
             match &*child.name {
                 "item" => self.item(child, within),
                 "bankentry_item" => self.bank(child.attribute("sourcebank_ref"), 1, child.line, within),
@@ -228,6 +243,7 @@ impl<F: Fn(&str) -> Option<String>> Reading<F> {
     fn item(&mut self, element: &Element, within: Within<'_>) {
         let ident = element.attribute("ident");
         if item::is_text(element) {
+            self.budget.add_skipped();
             if !self.stimuli.contains_key(ident) {
                 self.end_passage();
                 self.passage = Some(self.read_passage(element, within));
@@ -243,6 +259,7 @@ impl<F: Fn(&str) -> Option<String>> Reading<F> {
                 }
             }
             Err(message) => {
+                self.budget.add_skipped();
                 let asked = quote(&item::passage(element, &mut Vec::new()));
                 self.note(within, element.line, format!("{message} ({asked})"), 1);
             }
@@ -265,6 +282,7 @@ impl<F: Fn(&str) -> Option<String>> Reading<F> {
             if let Some(passage) = passage.filter(|_| taken.prompt == known.item.prompt) {
                 passage.put_before(taken);
             }
+            self.budget.add(taken);
             self.twice += 1;
             return;
         }
@@ -277,6 +295,7 @@ impl<F: Fn(&str) -> Option<String>> Reading<F> {
             self.note(within, element.line, format!("{remark} ({asked})"), 0);
         }
         let place = Location { file: within.file.to_owned(), line: element.line };
+        self.budget.add(&read.item);
         self.imported.questions.push(Question { content: read.item, place });
     }
 

@@ -1,5 +1,6 @@
 //! An archive with questions: an export of a quiz, or of a whole course. Nothing is unpacked on disk, and what is read is bounded.
 
+use std::collections::HashSet;
 use std::io::{Read, Seek};
 
 use zip::ZipArchive;
@@ -7,6 +8,7 @@ use zip::ZipArchive;
 use crate::Problem;
 use crate::encoding::{Decoded, decode};
 use crate::imported::{Location, Note};
+use crate::limits::{MAX_ELEMENTS, MAX_QUESTIONS, too_many_elements, too_many_questions};
 use crate::xml::{self, Element};
 
 /// One file, unpacked.
@@ -22,7 +24,10 @@ const WHOLE: &str = ".xml.qti";
 /// An archive that is read.
 pub(super) struct Package<R> {
     zip: ZipArchive<R>,
+    /// Sorted.
     names: Vec<String>,
+    /// The same names, sorted by their bytes from the end.
+    by_suffix: Vec<String>,
     room: u64,
 }
 
@@ -45,7 +50,9 @@ impl<R: Read + Seek> Package<R> {
         let mut names: Vec<String> =
             names.filter(|name| !name.starts_with("__MACOSX/") && !name.ends_with('/')).collect();
         names.sort_unstable();
-        Ok(Self { zip, names, room: MAX_BYTES })
+        let mut by_suffix = names.clone();
+        by_suffix.sort_unstable_by(|one, other| one.bytes().rev().cmp(other.bytes().rev()));
+        Ok(Self { zip, names, by_suffix, room: MAX_BYTES })
     }
 
     /// The files with questions, by their names.
@@ -65,14 +72,15 @@ impl<R: Read + Seek> Package<R> {
             let kind = resource.attribute("type");
             kind.starts_with("imsqti") && !kind.contains("v2p") && !kind.contains("v3p")
         };
+        let mut seen: HashSet<String> = sources.iter().cloned().collect();
         for resource in resources.iter().filter(of_questions) {
             let whole = format!("/{}{WHOLE}", resource.attribute("identifier"));
-            if sources.iter().any(|name| name.ends_with(&whole)) {
+            if self.ending_with(&whole).is_some() {
                 continue;
             }
             let file = resource.child("file").map_or_else(|| resource.attribute("href"), |file| file.attribute("href"));
             let path = format!("{base}{file}");
-            if !sources.contains(&path) {
+            if seen.insert(path.clone()) {
                 sources.push(path);
             }
         }
@@ -110,20 +118,27 @@ impl<R: Read + Seek> Package<R> {
         let quiz = file.strip_suffix(WHOLE).unwrap_or_default();
         let of_quiz = format!("{quiz}/{META}");
         let beside = if folder.is_empty() { META.to_owned() } else { format!("{folder}/{META}") };
-        let is_it = |it: &&String| **it == beside || !quiz.is_empty() && it.ends_with(&of_quiz);
-        let path = self.names.iter().find(is_it)?.clone();
+        let in_quiz_folder = if quiz.is_empty() { None } else { self.ending_with(&of_quiz) };
+        let path = in_quiz_folder.or_else(|| self.named(&beside))?.clone();
         let root = xml::parse(&self.text(&path).ok()?).ok()?;
         Some((path, root))
     }
 
     /// The name of the file that a question shows, by the path that it has there.
     pub(super) fn find(&self, path: &str) -> Option<String> {
-        let ends_with = |name: &&String, path: &str| {
-            name.strip_suffix(path).is_some_and(|rest| rest.is_empty() || rest.ends_with('/'))
-        };
+        let in_any_folder = |path: &str| self.named(path).or_else(|| self.ending_with(&format!("/{path}")));
         let file = path.rsplit('/').next().filter(|file| !file.is_empty())?;
-        let whole = self.names.iter().find(|name| ends_with(name, path));
-        whole.or_else(|| self.names.iter().find(|name| ends_with(name, file))).cloned()
+        in_any_folder(path).or_else(|| in_any_folder(file)).cloned()
+    }
+
+    fn named(&self, name: &str) -> Option<&String> {
+        self.names.binary_search_by(|own| own.as_str().cmp(name)).ok().map(|index| &self.names[index])
+    }
+
+    /// Returns a name that ends with `suffix`.
+    fn ending_with(&self, suffix: &str) -> Option<&String> {
+        let first = self.by_suffix.partition_point(|name| name.bytes().rev().lt(suffix.bytes().rev()));
+        self.by_suffix.get(first).filter(|name| name.ends_with(suffix))
     }
 
     fn text(&mut self, name: &str) -> Result<String, String> {
@@ -138,11 +153,12 @@ impl<R: Read + Seek> Package<R> {
         // The sizes that the archive names may be wrong.
         file.take(most + 1).read_to_end(&mut bytes).map_err(|error| format!("this file can't be read: {error}"))?;
         let size = bytes.len() as u64;
+        // A file that is refused has cost time too.
+        self.room = self.room.saturating_sub(size);
         if size > most {
             let (one, all) = (MAX_FILE_BYTES >> 20, MAX_BYTES >> 20);
             return Err(format!("this file unpacks to more than {one} MiB, or all files together to more than {all}"));
         }
-        self.room -= size;
         Ok(bytes)
     }
 }
@@ -166,20 +182,35 @@ fn document(name: &str, text: &str) -> Result<Document, Problem> {
         Err(problem) => problem,
     };
     let (mut root, mut notes) = (Element { name: "questestinterop".into(), ..Element::default() }, Vec::new());
-    let (mut rest, mut line) = (text, 1);
-    while let Some(start) = ["<item ", "<item>", "<item\n"].iter().filter_map(|tag| rest.find(tag)).min() {
+    let (mut rest, mut line, mut elements) = (text, 1, 0);
+    while let Some(start) = find_item(rest) {
         line += crate::newlines(&rest.as_bytes()[..start]);
         rest = &rest[start..];
         let Some(end) = rest.find("</item>").map(|end| end + "</item>".len()) else { break };
         match xml::parse(&rest[..end]) {
-            Ok(item) => root.children.push(Element { line, ..item }),
+            Ok(item) => {
+                elements += item.count();
+                root.children.push(Element { line, ..item });
+            }
             Err(problem) => {
                 let message = format!("a question was left out: {}", problem.message);
                 notes.push(note(name, line + problem.line - 1, message, 1));
             }
         }
+        if elements > MAX_ELEMENTS {
+            return Err(too_many_elements());
+        }
+        if root.children.len() + notes.len() > MAX_QUESTIONS {
+            return Err(too_many_questions());
+        }
         line += crate::newlines(&rest.as_bytes()[..end]);
         rest = &rest[end..];
     }
     if root.children.is_empty() { Err(problem) } else { Ok(Document { name: name.to_owned(), root, notes }) }
+}
+
+/// Returns the position of the next `item` tag.
+fn find_item(text: &str) -> Option<usize> {
+    let mut tags = text.match_indices("<item");
+    tags.find(|(at, tag)| text[at + tag.len()..].starts_with([' ', '>', '\n'])).map(|(at, _)| at)
 }

@@ -153,7 +153,7 @@ impl Reader<'_> {
         // An exact title counts more than the parts of a name.
         for name in [fold(head), fold(title), behind_kind(head), behind_kind(title)] {
             let meant: Vec<usize> =
-                all().filter(|(_, it)| !name.is_empty() && fold(&it.title) == name).map(|(at, _)| at).collect();
+                (0..self.titles.len()).filter(|at| !name.is_empty() && self.titles[*at] == name).collect();
             if !meant.is_empty() {
                 return meant;
             }

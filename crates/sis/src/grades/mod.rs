@@ -7,7 +7,7 @@ mod columns;
 mod people;
 mod rows;
 
-use lectern_table::{Numbers, one_row_a_line};
+use lectern_table::{Numbers, fold, one_row_a_line};
 
 use crate::files::{File, Note, Notes, Refused, Sheet};
 use people::People;
@@ -106,6 +106,8 @@ pub fn read_grades(file: &File, course: &Course, named: Option<&Assignment>) -> 
 struct Reader<'a> {
     course: &'a Course,
     assignments: Vec<&'a Assignment>,
+    /// The [folded](fold) title of each assignment.
+    titles: Vec<String>,
     is_named: bool,
     delimiter: u8,
     numbers: Numbers,
@@ -117,9 +119,11 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     fn new(sheet: &'a Sheet, course: &'a Course, only: Option<&'a Assignment>) -> Self {
+        let assignments: Vec<&Assignment> = only.map_or_else(|| course.assignments.iter().collect(), |only| vec![only]);
         Self {
             course,
-            assignments: only.map_or_else(|| course.assignments.iter().collect(), |only| vec![only]),
+            titles: assignments.iter().map(|assignment| fold(&assignment.title)).collect(),
+            assignments,
             is_named: only.is_some(),
             delimiter: sheet.delimiter,
             numbers: Numbers::default(),

@@ -38,6 +38,12 @@ impl<'a> People<'a> {
         self.ids.contains_key(&id.to_lowercase())
     }
 
+    /// Returns the student with this account id.
+    pub(super) fn by_user_id(&self, user_id: &str) -> Option<&'a Student> {
+        let mut students = self.ids.get(&user_id.to_lowercase())?.iter().map(|at| &self.course.students[*at]);
+        students.find(|student| student.user_id == user_id)
+    }
+
     /// The person whom a row is about, or why it is nobody here.
     pub(super) fn find(&self, columns: &Columns, row: &Line) -> Result<&'a Student, String> {
         self.place(columns, row).map(|at| &self.course.students[at])

@@ -1,6 +1,6 @@
 //! The rows of a table of grades, cell by cell.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_table::{Line, Lines, Number, Numbers, fold, unguarded};
 
@@ -66,7 +66,7 @@ impl Reader<'_> {
         let mut names: Vec<&str> = rows.iter().map(|row| row.cell(each)).filter(|name| !name.is_empty()).collect();
         names.sort_unstable();
         names.dedup();
-        let (mut found, mut others): (BTreeMap<String, Found>, Vec<&str>) = (BTreeMap::new(), Vec::new());
+        let (mut found, mut others): (BTreeMap<String, Found>, BTreeSet<&str>) = Default::default();
         for row in rows {
             let name = row.cell(each);
             let assignment = match &self.meant_by(name)[..] {
@@ -74,11 +74,10 @@ impl Reader<'_> {
                 // Of a file with one assignment the person has said which it is.
                 _ if self.is_named && names.len() == 1 => 0,
                 _ => {
-                    if !self.is_named && !others.contains(&name) {
+                    if !self.is_named && others.insert(name) {
                         let message =
                             format!("is not a published assignment of {}; import it with its name", self.course.slug);
                         self.notes.left_out(row.line, name, message);
-                        others.push(name);
                     }
                     continue;
                 }
@@ -200,7 +199,7 @@ impl Reader<'_> {
                      true`",
                 );
             } else {
-                let username = self.course.students.iter().find(|student| student.user_id == who);
+                let username = self.people.by_user_id(who);
                 let username = username.map(|student| student.username.clone()).unwrap_or_default();
                 self.excuses.push(Excuse { line: row.line, user_id: who.into(), username, slug: it.slug.clone() });
             }

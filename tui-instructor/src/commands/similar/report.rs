@@ -26,6 +26,8 @@ pub struct Report<R> {
     zip: ZipArchive<R>,
     mappings: Mappings,
     pairs: Vec<TopComparison>,
+    /// The lines of the files read so far, by name. A file can have thousands of matches.
+    files: BTreeMap<String, Vec<String>>,
 }
 
 /// Two submissions with similar passages.
@@ -105,7 +107,7 @@ impl<R: Read + Seek> Report<R> {
         }
         let pairs = json(&mut zip, "topComparisons.json")?;
         let mappings = json(&mut zip, "submissionMappings.json")?;
-        Ok(Self { zip, mappings, pairs })
+        Ok(Self { zip, mappings, pairs, files: BTreeMap::new() })
     }
 
     /// Lists the pairs in JPlag's order: the most similar ones first.
@@ -146,9 +148,11 @@ impl<R: Read + Seek> Report<R> {
     /// Reads the lines of a match. JPlag names files by submission and path, on Windows with `\`.
     fn place(&mut self, name: &str, start: &Position, end: &Position) -> Result<LineRange> {
         let name = name.replace('\\', "/");
-        let bytes = entry(&mut self.zip, &format!("files/{name}"))?;
-        let content = String::from_utf8_lossy(&bytes);
-        let lines: Vec<&str> = content.lines().collect();
+        if !self.files.contains_key(&name) {
+            let bytes = entry(&mut self.zip, &format!("files/{name}"))?;
+            self.files.insert(name.clone(), String::from_utf8_lossy(&bytes).lines().map(str::to_owned).collect());
+        }
+        let lines = &self.files[&name];
         let passage = start.line.checked_sub(1).and_then(|before| lines.get(before..end.line.min(lines.len())));
         let passage = passage.filter(|passage| !passage.is_empty());
         let passage = passage.ok_or_else(|| {
@@ -174,7 +178,11 @@ fn entry(zip: &mut ZipArchive<impl Read + Seek>, name: &str) -> Result<Vec<u8>> 
     let file = zip.by_name(name).map_err(|error| problem(&error.to_string()))?;
     let mut bytes = Vec::new();
     file.take(MOST_BYTES + 1).read_to_end(&mut bytes).map_err(|error| problem(&error.to_string()))?;
-    if bytes.len() as u64 > MOST_BYTES { Err(problem("it is too large")) } else { Ok(bytes) }
+    if bytes.len() as u64 > MOST_BYTES {
+        Err(problem(&format!("it is larger than {} MiB", MOST_BYTES >> 20)))
+    } else {
+        Ok(bytes)
+    }
 }
 
 fn unusable(why: &str) -> Error {
