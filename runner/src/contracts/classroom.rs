@@ -156,11 +156,16 @@ impl Command {
         let said = ended.output.text();
         log.push_str(&shortened(&said, MOST_OF_A_TEST));
         if self.passes == Passes::Pytest {
-            let report = stage.files()?.read(REPORT, MOST_OF_A_REPORT).ok().flatten().unwrap_or_default();
-            let tests = reports::junit(&String::from_utf8_lossy(&report)).unwrap_or_default();
+            let report = stage.files()?.read(REPORT, MOST_OF_A_REPORT).map_err(|error| error.to_string());
+            let tests = report.and_then(|report| reports::junit(&String::from_utf8_lossy(&report.unwrap_or_default())));
             let end = ending(&ended).unwrap_or_default();
             let said = format!("{}{}{end}", said, ended.errors.text());
-            return Ok((if tests.is_empty() { failed(said) } else { shared(tests, self.points) }, ended.reached));
+            let tests = match tests {
+                Ok(tests) if tests.is_empty() => failed(said),
+                Ok(tests) => shared(tests, self.points),
+                Err(reason) => failed(format!("{said}\nThe report of pytest can't be used: {reason}.")),
+            };
+            return Ok((tests, ended.reached));
         }
         let problem = ending(&ended).or_else(|| self.passes.problem(&said));
         let Some(problem) = problem else {
