@@ -111,7 +111,11 @@ impl Worker {
     /// Checks a submission.
     pub async fn check(&self, lease: &v1::CheckLease) -> Verdict {
         match self.outcome(lease).await {
-            Err(Verdict::Trouble(error)) => self.diagnose(error).await,
+            Err(Verdict::Trouble(error)) => {
+                self.diagnose(format!("the tests can't run on this submission\n{error}")).await
+            }
+            // A faulty machine also makes good tests fail to unpack.
+            Err(Verdict::Broken(error)) => self.diagnose(error).await,
             Ok(verdict) | Err(verdict) => verdict,
         }
     }
@@ -124,7 +128,7 @@ impl Worker {
         let runner = Arc::clone(&self.runner);
         let tested = tokio::task::spawn_blocking(move || runner.self_test()).await;
         match tested.map(|tested| tested.and_then(|()| self.downloads.self_test())) {
-            Ok(Ok(())) => Verdict::Broken(format!("the tests can't run on this submission\n{error}")),
+            Ok(Ok(())) => Verdict::Broken(error),
             Ok(Err(fault)) => trouble(fault),
             Err(panic) => trouble(panic),
         }
