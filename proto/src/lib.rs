@@ -19,6 +19,11 @@ pub mod internal {
 
 pub mod contract;
 pub mod growth;
+/// The build script's checks, included here so that their tests run.
+#[cfg(test)]
+#[allow(dead_code)]
+#[path = "../build/methods.rs"]
+mod methods;
 #[cfg(test)]
 mod reference;
 
@@ -26,6 +31,14 @@ mod reference;
 #[allow(clippy::all, clippy::pedantic)]
 mod debug {
     include!(concat!(env!("OUT_DIR"), "/debug.rs"));
+}
+
+/// `Body::rules` and the exported macros, generated from the options of methods and commands.
+#[allow(clippy::all, clippy::pedantic)]
+mod tables {
+    use crate::internal::v1::{CommandRules, command::Body};
+
+    include!(concat!(env!("OUT_DIR"), "/tables.rs"));
 }
 
 /// The encoded `FileDescriptorSet` of the public package, for server reflection.

@@ -19,7 +19,7 @@
 //!
 //! | layer | what is in it |
 //! |---|---|
-//! | `apply.rs`, `jobs.rs`, `clock.rs` | the entry point, and what the schedule runs |
+//! | `apply.rs`, `handlers.rs`, `jobs.rs`, `clock.rs` | the entry point, and what the schedule runs |
 //! | `requests/` | commands and queries, one file a subject |
 //! | `rules/` | what a change entails: counts, rows of the gradebook, missing work, the audit trail |
 //! | `records/` | what is stored about one subject, and what follows from it by reading alone |
@@ -51,6 +51,7 @@ mod clock;
 mod fixture;
 #[cfg(test)]
 mod fixture_files;
+pub mod handlers;
 pub mod jobs;
 #[cfg(test)]
 mod leaks_tests;

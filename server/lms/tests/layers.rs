@@ -10,7 +10,7 @@ const LAYERS: [&str; 5] = ["requests", "rules", "records", "access", "store"];
 fn place(module: &str) -> Option<usize> {
     match LAYERS.iter().position(|layer| *layer == module) {
         Some(at) => Some(at + 1),
-        None => ["apply", "clock", "jobs", "restore"].contains(&module).then_some(0),
+        None => ["apply", "clock", "handlers", "jobs", "restore"].contains(&module).then_some(0),
     }
 }
 

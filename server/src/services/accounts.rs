@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::PoisonError;
 
-use lectern_lms::{Reason, accounts, codes, links, roster};
+use lectern_lms::{Reason, codes, roster};
 use lectern_proto::internal::v1::{SetAdminCode, SetCodes, UserCode, command::Body};
 use lectern_proto::v1;
-use lectern_rpc::v1::account_service_server::AccountService;
 use tonic::{Request, Response, Status};
 
 use super::metadata::Caller;
@@ -20,15 +19,20 @@ const MAX_CODES: usize = 5_000;
 
 service! {
     AccountService {
-        read get_user(GetUserRequest) = accounts::get_user;
-        read list_users(ListUsersRequest) = accounts::list_users;
-        read list_links(ListLinksRequest) = links::list_links;
-        write sign_out_accounts(SignOutAccountsRequest) = SignOutAccounts;
-        write create_user(CreateUserRequest) = CreateUser, checked by check::create_user;
-        write erase_user(EraseUserRequest) = EraseUser;
-        write update_user(UpdateUserRequest) = UpdateUser, checked by check::update_user;
-    }
-    custom {
+        async fn create_user(
+            &self,
+            request: Request<v1::CreateUserRequest>,
+        ) -> Result<Response<v1::CreateUserResponse>, Status> {
+            check::create_user(request.get_ref())?;
+            self.write(request, Body::CreateUser).await
+        }
+        async fn update_user(
+            &self,
+            request: Request<v1::UpdateUserRequest>,
+        ) -> Result<Response<v1::UpdateUserResponse>, Status> {
+            check::update_user(request.get_ref())?;
+            self.write(request, Body::UpdateUser).await
+        }
         async fn import_users(
             &self,
             request: Request<v1::ImportUsersRequest>,
@@ -37,21 +41,21 @@ service! {
             if request.get_ref().preview {
                 return self.read(request, roster::preview_users).await;
             }
-            self.write(request, None, Body::ImportUsers).await
+            self.write(request, Body::ImportUsers).await
         }
         async fn link_account(
             &self,
             mut request: Request<v1::LinkAccountRequest>,
         ) -> Result<Response<v1::LinkAccountResponse>, Status> {
             self.providers().require(&mut request.get_mut().provider)?;
-            self.write(request, None, Body::LinkAccount).await
+            self.write(request, Body::LinkAccount).await
         }
         async fn unlink_account(
             &self,
             mut request: Request<v1::UnlinkAccountRequest>,
         ) -> Result<Response<v1::UnlinkAccountResponse>, Status> {
             self.providers().expand(&mut request.get_mut().provider);
-            self.write(request, None, Body::UnlinkAccount).await
+            self.write(request, Body::UnlinkAccount).await
         }
         async fn link_provider(
             &self,
@@ -59,14 +63,14 @@ service! {
         ) -> Result<Response<v1::LinkProviderResponse>, Status> {
             self.providers().require(&mut request.get_mut().provider)?;
             self.providers().expand(&mut request.get_mut().from_provider);
-            self.write(request, None, Body::LinkProvider).await
+            self.write(request, Body::LinkProvider).await
         }
         async fn unlink_provider(
             &self,
             mut request: Request<v1::UnlinkProviderRequest>,
         ) -> Result<Response<v1::UnlinkProviderResponse>, Status> {
             self.providers().expand(&mut request.get_mut().provider);
-            self.write(request, None, Body::UnlinkProvider).await
+            self.write(request, Body::UnlinkProvider).await
         }
         async fn issue_codes(
             &self,

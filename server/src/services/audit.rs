@@ -1,9 +1,8 @@
 //! The audit log (who changed what, when and why), and the record of who read whose work.
 
-use lectern_lms::{Reason, accesses, audit};
+use lectern_lms::Reason;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{NoteAccessesRequest, NoteAccessesResponse};
-use lectern_rpc::v1::audit_service_server::AuditService;
 use tonic::{Request, Response, Status};
 
 use super::metadata::{self, Caller};
@@ -11,10 +10,6 @@ use super::{errors, service};
 
 service! {
     AuditService {
-        read list_audit(ListAuditRequest) = audit::list_audit;
-        read list_accesses(ListAccessesRequest) = accesses::list_accesses;
-    }
-    custom {
         async fn note_accesses(
             &self,
             request: Request<NoteAccessesRequest>,

@@ -9,7 +9,6 @@ use std::sync::PoisonError;
 use lectern_lms::{Actor, Reason, auth, validate};
 use lectern_proto::internal::v1::{ActivateAccount, IssueToken, SetPassword, UserRecord, command::Body};
 use lectern_proto::v1;
-use lectern_rpc::v1::auth_service_server::AuthService;
 use prost::Message;
 use subtle::ConstantTimeEq as _;
 use tonic::{Request, Response, Status};
@@ -30,12 +29,6 @@ const MAX_LABEL_CHARS: usize = 80;
 
 service! {
     AuthService {
-        read who_am_i(WhoAmIRequest) = auth::who_am_i;
-        read list_tokens(ListTokensRequest) = auth::list_tokens;
-        write sign_out(SignOutRequest) = SignOut;
-        write revoke_token(RevokeTokenRequest) = RevokeToken;
-    }
-    custom {
         async fn sign_in(&self, request: Request<v1::SignInRequest>) -> Result<Response<v1::SignInResponse>, Status> {
             self.at_leader(request, async |caller, request| self.sign_in_here(&caller, request).await).await
         }

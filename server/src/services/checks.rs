@@ -3,7 +3,6 @@
 use lectern_lms::checks;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{LeaseChecksRequest, LeaseChecksResponse, ReportCheckRequest, ReportCheckResponse};
-use lectern_rpc::v1::check_service_server::CheckService;
 use tonic::{Request, Response, Status};
 
 use super::metadata::Caller;
@@ -11,13 +10,6 @@ use super::service;
 
 service! {
     CheckService {
-        read get_checker(GetCheckerRequest) = checks::get_checker;
-        read get_check(GetCheckRequest) = checks::get_check;
-        read list_checks(ListChecksRequest) = checks::list_checks;
-        write set_checker(SetCheckerRequest) = SetChecker;
-        write rerun_checks(RerunChecksRequest) = RerunChecks;
-    }
-    custom {
         /// Runners ask again and again: while there is no work for them, nothing goes through the log.
         async fn lease_checks(
             &self,
@@ -28,7 +20,7 @@ service! {
             if !self.query(&caller, move |view| checks::is_there_work(view, &asked, &key)).await? {
                 return Ok(Response::new(checks::no_work()));
             }
-            self.write(request, None, Body::LeaseChecks).await
+            self.write(request, Body::LeaseChecks).await
         }
 
         /// A report is shortened where it arrives.
@@ -37,7 +29,7 @@ service! {
             mut request: Request<ReportCheckRequest>,
         ) -> Result<Response<ReportCheckResponse>, Status> {
             checks::shorten(request.get_mut());
-            self.write(request, None, Body::ReportCheck).await
+            self.write(request, Body::ReportCheck).await
         }
     }
 }

@@ -1,9 +1,8 @@
 //! Courses, sections and the people in them.
 
-use lectern_lms::{courses, enrollments, join_codes, roster, sections, terms};
+use lectern_lms::{courses, join_codes, roster};
 use lectern_proto::internal::v1::{JoinByCode, SetJoinCode, command::Body};
 use lectern_proto::v1;
-use lectern_rpc::v1::course_service_server::CourseService;
 use prost::Message as _;
 use tonic::{Request, Response, Status};
 
@@ -12,25 +11,20 @@ use super::{Api, check, errors, secrets, service};
 
 service! {
     CourseService {
-        read get_course(GetCourseRequest) = courses::get_course;
-        read list_courses(ListCoursesRequest) = courses::list_courses;
-        read list_enrollments(ListEnrollmentsRequest) = enrollments::list_enrollments;
-        read list_sections(ListSectionsRequest) = sections::list_sections;
-        read list_join_codes(ListJoinCodesRequest) = join_codes::list_join_codes;
-        read list_terms(ListTermsRequest) = terms::list_terms;
-        write create_course(CreateCourseRequest) = CreateCourse, checked by check::create_course;
-        write update_course(UpdateCourseRequest) = UpdateCourse, checked by check::update_course;
-        write enroll(EnrollRequest) = Enroll;
-        write update_enrollment(UpdateEnrollmentRequest) = UpdateEnrollment;
-        write create_section(CreateSectionRequest) = CreateSection;
-        write delete_section(DeleteSectionRequest) = DeleteSection;
-        write revoke_join_code(RevokeJoinCodeRequest) = RevokeJoinCode;
-        write create_term(CreateTermRequest) = CreateTerm;
-        write update_term(UpdateTermRequest) = UpdateTerm;
-        write delete_term(DeleteTermRequest) = DeleteTerm;
-        write answer_invitation(AnswerInvitationRequest) = AnswerInvitation;
-    }
-    custom {
+        async fn create_course(
+            &self,
+            request: Request<v1::CreateCourseRequest>,
+        ) -> Result<Response<v1::CreateCourseResponse>, Status> {
+            check::create_course(request.get_ref())?;
+            self.write(request, Body::CreateCourse).await
+        }
+        async fn update_course(
+            &self,
+            request: Request<v1::UpdateCourseRequest>,
+        ) -> Result<Response<v1::UpdateCourseResponse>, Status> {
+            check::update_course(request.get_ref())?;
+            self.write(request, Body::UpdateCourse).await
+        }
         async fn check_course(
             &self,
             request: Request<v1::CheckCourseRequest>,
@@ -46,7 +40,7 @@ service! {
             if request.get_ref().preview {
                 return self.read(request, roster::preview_roster).await;
             }
-            self.write(request, None, Body::ImportRoster).await
+            self.write(request, Body::ImportRoster).await
         }
         async fn create_join_code(
             &self,

@@ -1,9 +1,8 @@
 //! Files: chunks in, through the log; pieces out, from this node's state.
 
-use lectern_lms::{Reason, Refusal, StoreError, Table, files, materials, uploads};
+use lectern_lms::{Reason, Refusal, StoreError, Table, files, materials};
 use lectern_proto::internal::v1::{FileRecord, command::Body};
 use lectern_proto::{CHUNK_BYTES, v1};
-use lectern_rpc::v1::file_service_server::FileService;
 use prost::Message as _;
 use tonic::{Request, Response, Status};
 
@@ -14,10 +13,6 @@ use super::{Api, errors, service};
 
 service! {
     FileService {
-        read get_upload(GetUploadRequest) = uploads::get_upload;
-        write begin_upload(BeginUploadRequest) = BeginUpload;
-    }
-    custom {
         async fn put_chunk(
             &self,
             request: Request<v1::PutChunkRequest>,

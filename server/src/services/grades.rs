@@ -1,8 +1,7 @@
 //! Grading, posting and the gradebook.
 
-use lectern_lms::{gradebook, grades};
+use lectern_lms::gradebook;
 use lectern_proto::v1::{ExportGradebookRequest, ExportGradebookResponse};
-use lectern_rpc::v1::grade_service_server::GradeService;
 use tonic::{Request, Response, Status};
 
 use super::metadata::Caller;
@@ -11,12 +10,6 @@ use super::stream::{self, Pieces, Turn};
 
 service! {
     GradeService {
-        read get_gradebook(GetGradebookRequest) = gradebook::get_gradebook;
-        read list_my_grades(ListMyGradesRequest) = grades::list_my_grades;
-        write set_grade(SetGradeRequest) = SetGrade;
-        write post_grades(PostGradesRequest) = PostGrades;
-    }
-    custom {
         type ExportGradebookStream = Pieces<ExportGradebookResponse>;
 
         async fn export_gradebook(

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use lectern_lms::materials;
 use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1;
-use lectern_rpc::v1::material_service_server::MaterialService;
 use tonic::{Request, Response, Status};
 
 use super::metadata::Caller;
@@ -20,19 +19,6 @@ const MAX_ANSWER_BYTES: usize = 2 << 20;
 
 service! {
     MaterialService {
-        read list_modules(ListModulesRequest) = materials::list_modules;
-        read get_material(GetMaterialRequest) = materials::get_material;
-        read list_materials(ListMaterialsRequest) = materials::list_materials;
-        read list_openings(ListOpeningsRequest) = materials::list_openings;
-        write create_module(CreateModuleRequest) = CreateModule;
-        write update_module(UpdateModuleRequest) = UpdateModule;
-        write delete_module(DeleteModuleRequest) = DeleteModule;
-        write create_material(CreateMaterialRequest) = CreateMaterial;
-        write update_material(UpdateMaterialRequest) = UpdateMaterial;
-        write delete_material(DeleteMaterialRequest) = DeleteMaterial;
-        write mark_opened(MarkOpenedRequest) = MarkOpened;
-    }
-    custom {
         async fn read_pages(
             &self,
             request: Request<v1::ReadPagesRequest>,

@@ -16,7 +16,6 @@ use tonic::{Code, Status};
 
 /// Methods beside the unary ones, so that metrics name them too.
 const OTHERS: &[&str] = &[
-    "/lectern.v1.ClusterService/GetStatus",
     "/lectern.v1.ClusterService/WatchStatus",
     "/lectern.v1.FileService/Download",
     "/lectern.v1.GradeService/ExportGradebook",

@@ -18,35 +18,27 @@
 
 mod accesses;
 mod accounts;
-mod announcements;
-mod assignments;
 mod audit;
 mod auth;
 mod authenticator;
 mod bulk;
-mod calendar;
 mod check;
 mod checks;
 mod claims;
 mod client_address;
 mod cluster;
-mod comments;
 mod courses;
 mod delegation_tokens;
 mod directory;
 mod directory_guesses;
 pub(crate) mod errors;
-mod feedback;
 mod files;
 mod forward;
-mod graders;
+mod generated;
 mod grades;
-mod grading;
 mod health;
-mod home;
 mod links;
 mod login_throttle;
-mod mail;
 mod materials;
 mod measure;
 mod membership;
@@ -55,23 +47,18 @@ mod methods;
 mod operator;
 mod pages;
 mod passwords;
-mod practice;
 mod quizzes;
 mod reachability;
 mod read;
 mod receipts;
 mod reflection;
-mod regrades;
-mod retention;
 mod routes;
-mod rubrics;
 mod search;
 pub mod secrets;
 mod serve;
 mod single_sign_on;
 mod ssh;
 mod stream;
-mod submissions;
 mod teams;
 mod threads;
 mod time;
@@ -100,6 +87,7 @@ use delegation_tokens::DelegationTokens;
 use directory::AskedDirectory;
 pub(crate) use errors::reasons;
 use forward::Forwarder;
+use generated::service;
 use login_throttle::LoginThrottle;
 use pages::Pages;
 use passwords::Passwords;
@@ -236,47 +224,3 @@ impl Api {
 fn that_may_watch(connections: usize) -> usize {
     connections - connections / 4
 }
-
-/// Implements a service for [`Api`]: reads by their query, writes by their command's body, and whatever is `custom`.
-macro_rules! service {
-    (
-        $service:ident {
-            $(read $read:ident($read_request:ident) = $query:path;)*
-            $(write $write:ident($write_request:ident) = $body:ident $(, checked by $check:path)?;)*
-        }
-        custom { $($custom:tt)* }
-    ) => {
-        #[tonic::async_trait]
-        impl $service for $crate::services::Api {
-            $(async fn $read(
-                &self,
-                request: tonic::Request<lectern_proto::v1::$read_request>,
-            ) -> Result<
-                tonic::Response<<lectern_proto::v1::$read_request as lectern_rpc::Call>::Response>,
-                tonic::Status,
-            > {
-                self.read(request, $query).await
-            })*
-            $(async fn $write(
-                &self,
-                request: tonic::Request<lectern_proto::v1::$write_request>,
-            ) -> Result<
-                tonic::Response<<lectern_proto::v1::$write_request as lectern_rpc::Call>::Response>,
-                tonic::Status,
-            > {
-                use lectern_proto::internal::v1::command::Body;
-                self.write(request, $crate::services::check_or_none!($($check)?), Body::$body).await
-            })*
-            $($custom)*
-        }
-    };
-}
-macro_rules! check_or_none {
-    () => {
-        None
-    };
-    ($check:path) => {
-        Some($check)
-    };
-}
-use {check_or_none, service};

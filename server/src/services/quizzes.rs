@@ -1,9 +1,8 @@
 //! Quizzes: the bank, what is asked, attempts, regrades and statistics.
 
-use lectern_lms::{Reason, quizzes};
+use lectern_lms::Reason;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{StartQuizAttemptRequest, StartQuizAttemptResponse};
-use lectern_rpc::v1::quiz_service_server::QuizService;
 use tonic::{Request, Response, Status};
 use tonic_types::StatusExt as _;
 
@@ -12,22 +11,6 @@ use super::{Api, service};
 
 service! {
     QuizService {
-        read check_items(CheckItemsRequest) = quizzes::check_items;
-        read get_item(GetItemRequest) = quizzes::get_item;
-        read list_items(ListItemsRequest) = quizzes::list_items;
-        read get_quiz(GetQuizRequest) = quizzes::get_quiz;
-        read get_quiz_attempt(GetQuizAttemptRequest) = quizzes::get_quiz_attempt;
-        read list_quiz_attempts(ListQuizAttemptsRequest) = quizzes::list_quiz_attempts;
-        read get_item_statistics(GetItemStatisticsRequest) = quizzes::get_item_statistics;
-        write create_items(CreateItemsRequest) = CreateItems;
-        write update_item(UpdateItemRequest) = UpdateItem;
-        write archive_item(ArchiveItemRequest) = ArchiveItem;
-        write set_quiz(SetQuizRequest) = SetQuiz;
-        write save_answer(SaveAnswerRequest) = SaveAnswer;
-        write finish_quiz_attempt(FinishQuizAttemptRequest) = FinishQuizAttempt;
-        write regrade_item(RegradeItemRequest) = RegradeItem;
-    }
-    custom {
         async fn start_quiz_attempt(
             &self,
             request: Request<StartQuizAttemptRequest>,

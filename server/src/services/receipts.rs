@@ -40,6 +40,6 @@ impl ReceiptService for Api {
     ) -> Result<Response<RotateReceiptKeyResponse>, Status> {
         let key = self.node.new_receipt_key(&request.get_ref().reason);
         let key: Body = key.map_err(|error| errors::internal(&error.to_string()))?;
-        self.write(request, None, |_| key).await
+        self.write(request, |_| key).await
     }
 }

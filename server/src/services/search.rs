@@ -6,7 +6,6 @@ use lectern_lms::search::{self, Hits, Scope, Text};
 use lectern_lms::{Store, Table};
 use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1::{self, MaterialKind, SearchKind};
-use lectern_rpc::v1::search_service_server::SearchService;
 use lectern_search_index::{Finder, Follow, News, State, Trouble};
 use tonic::{Code, Request, Response, Status};
 
@@ -27,8 +26,7 @@ const TRIES: u32 = 20;
 const BETWEEN_TRIES: std::time::Duration = std::time::Duration::from_millis(250);
 
 service! {
-    SearchService {}
-    custom {
+    SearchService {
         async fn search(
             &self,
             request: Request<v1::SearchRequest>,

@@ -191,27 +191,3 @@ fn services(api: &Api) -> Services {
         .with(reflection::v1())
         .with(reflection::v1alpha())
 }
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use lectern_proto::V1_DESCRIPTORS;
-    use lectern_rpc::methods::PATHS;
-    use prost::Message;
-
-    #[test]
-    fn every_unary_method_of_the_contract_is_known_and_no_other() {
-        let descriptors = prost_types::FileDescriptorSet::decode(V1_DESCRIPTORS).unwrap();
-        let mut unary = BTreeSet::new();
-        for service in descriptors.file.iter().flat_map(|file| &file.service) {
-            for method in service.method.iter().filter(|method| !method.server_streaming()) {
-                unary.insert(format!("/lectern.v1.{}/{}", service.name(), method.name()));
-            }
-        }
-        // Answered by every node for itself: never forwarded, so nothing calls it by its path.
-        assert!(unary.remove("/lectern.v1.ClusterService/GetStatus"));
-        let known: BTreeSet<String> = PATHS.iter().map(|(path, _)| (*path).to_owned()).collect();
-        assert_eq!(unary, known);
-    }
-}

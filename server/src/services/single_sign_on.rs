@@ -6,7 +6,6 @@ use std::net::{IpAddr, Ipv4Addr};
 use lectern_identity::{Finished, OpenIdProvider, Problem, SealingKey, Unfinished};
 use lectern_lms::Reason;
 use lectern_proto::v1;
-use lectern_rpc::v1::single_sign_on_service_server::SingleSignOnService;
 use tokio::sync::OwnedSemaphorePermit;
 use tonic::{Code, Request, Response, Status};
 
@@ -22,8 +21,7 @@ const SEALING_CONTEXT: &str = "lectern 2026-12 sign-ins that have begun in a bro
 const AT_ONCE: usize = 256;
 
 service! {
-    SingleSignOnService {}
-    custom {
+    SingleSignOnService {
         async fn begin_single_sign_on(
             &self,
             request: Request<v1::BeginSingleSignOnRequest>,

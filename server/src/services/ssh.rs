@@ -6,7 +6,6 @@ use lectern_lms::{Store, gates, ssh_keys};
 use lectern_proto::internal::v1::{AddGate, GateConnection, SignInWithSshKey, command::Body};
 use lectern_proto::v1;
 use lectern_rpc::gate::{self, Pass, PassKey};
-use lectern_rpc::v1::ssh_service_server::SshService;
 use prost::Message as _;
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status};
@@ -17,13 +16,13 @@ use crate::limits::network;
 
 service! {
     SshService {
-        read list_ssh_keys(ListSshKeysRequest) = ssh_keys::list_ssh_keys;
-        read list_gates(ListGatesRequest) = gates::list_gates;
-        write add_ssh_key(AddSshKeyRequest) = AddSshKey, checked by require_public_key;
-        write remove_ssh_key(RemoveSshKeyRequest) = RemoveSshKey;
-        write remove_gate(RemoveGateRequest) = RemoveGate;
-    }
-    custom {
+        async fn add_ssh_key(
+            &self,
+            request: Request<v1::AddSshKeyRequest>,
+        ) -> Result<Response<v1::AddSshKeyResponse>, Status> {
+            require_public_key(request.get_ref())?;
+            self.write(request, Body::AddSshKey).await
+        }
         async fn add_gate(&self, request: Request<v1::AddGateRequest>) -> Result<Response<v1::AddGateResponse>, Status> {
             self.at_leader(request, async |caller, request| self.add_gate_here(&caller, request).await).await
         }

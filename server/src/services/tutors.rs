@@ -2,7 +2,6 @@
 
 use lectern_lms::tutors;
 use lectern_proto::v1::{ListTutorsRequest, ListTutorsResponse};
-use lectern_rpc::v1::tutor_directory_service_server::TutorDirectoryService;
 use tonic::{Request, Response, Status};
 
 use super::metadata::Caller;
@@ -10,11 +9,6 @@ use super::service;
 
 service! {
     TutorDirectoryService {
-        read prepare_answer(PrepareAnswerRequest) = tutors::prepare_answer;
-        write register_tutor(RegisterTutorRequest) = RegisterTutor;
-        write leave_tutor(LeaveTutorRequest) = LeaveTutor;
-    }
-    custom {
         async fn list_tutors(
             &self,
             request: Request<ListTutorsRequest>,

@@ -21,24 +21,19 @@ const COMMAND_VERSION: u32 = 1;
 /// The longest time for a proposal.
 const DEADLINE: Duration = Duration::from_secs(15);
 
-/// Looks at what of a request's shape apply cannot judge.
-pub(super) type Check<Q> = fn(&Q) -> Result<(), Status>;
-
 impl Api {
-    /// A change: `check` looks at what of its shape apply cannot judge, where it arrives, `body` makes the command's body of it on the leader.
+    /// Handles a write on any node.
+    ///
+    /// A follower forwards the request to the leader, which turns it into a command with `to_command` and proposes it.
     pub(super) async fn write<Q: Call>(
         &self,
         request: Request<Q>,
-        check: Option<Check<Q>>,
-        body: impl FnOnce(Q) -> Body,
+        to_command: impl FnOnce(Q) -> Body,
     ) -> Result<Response<Q::Response>, Status> {
-        if let Some(check) = check {
-            check(request.get_ref())?;
-        }
-        self.at_leader(request, async |caller, request| self.write_here(&caller, request, body).await).await
+        self.at_leader(request, async |caller, request| self.write_here(&caller, request, to_command).await).await
     }
 
-    /// The same on the leader, where the call is.
+    /// Handles a write on the leader.
     pub(super) async fn write_here<Q: Call>(
         &self,
         caller: &Caller,

@@ -1,8 +1,11 @@
 //! The changes, each made by one call, with the cluster's answers.
 
 use std::path::PathBuf;
+use std::pin::Pin;
 
+use lectern_cli::Session;
 use lectern_cli::bundle::Bundle;
+use lectern_client::Call;
 use lectern_proto::v1;
 use lectern_sis::Excuse;
 use lectern_tui_kit::program::Reply;
@@ -17,12 +20,14 @@ use crate::program::Instructor;
 
 /// Declares the changes: a variant for each request, its answer, and how it is called.
 macro_rules! changes {
-    ($($(#[$doc:meta])* $name:ident: $request:ident => $response:ident,)*) => {
+    ($($name:ident, $request:ident, $response:ident;)*) => {
         /// A change by one call.
         #[derive(Clone, Debug, PartialEq)]
-        #[expect(clippy::enum_variant_names, reason = "they have the names of their requests")]
+        #[allow(clippy::enum_variant_names, reason = "they have the names of their requests")]
+        #[allow(clippy::large_enum_variant, reason = "a few exist at a time")]
+        #[allow(dead_code, reason = "the screens don't use every write of the contract")]
         pub enum Change {
-            $($(#[$doc])* $name(v1::$request),)*
+            $($name(v1::$request),)*
             /// A file is uploaded and becomes a material.
             AddMaterial {
                 /// The file.
@@ -86,11 +91,9 @@ macro_rules! changes {
 
         /// The result of a change.
         #[derive(Clone, Debug, PartialEq)]
-        #[expect(clippy::large_enum_variant, reason = "it is made once for a change, and travels in a box")]
+        #[allow(clippy::large_enum_variant, reason = "it is made once for a change, and travels in a box")]
         pub enum Made {
-            $($(#[$doc])* $name(v1::$response),)*
-            /// A new material.
-            CreateMaterial(v1::CreateMaterialResponse),
+            $($name(v1::$response),)*
             /// New tests, and what the instructor should know of them.
             SetTests(Vec<&'static str>),
             /// A course like another one: its short name.
@@ -106,7 +109,7 @@ macro_rules! changes {
         ) -> Result<Made, Failure> {
             let session = &env.session;
             Ok(match change {
-                $(Change::$name(request) => Made::$name(call_with_key(session, key, request, reply).await?),)*
+                $(Change::$name(request) => Made::$name(boxed_call(session, key, request, reply).await?),)*
                 Change::AddMaterial { path, mut request } => {
                     request.upload_id = env.upload(key, &request.course, None, &[path], reply).await?;
                     Made::CreateMaterial(call_with_key(session, key, request, reply).await?)
@@ -152,6 +155,16 @@ macro_rules! changes {
     };
 }
 
+/// Calls a write. The future is boxed so that `make`, which has an arm for every write, needs little stack.
+fn boxed_call<Q: Call>(
+    session: &Session,
+    key: &str,
+    request: Q,
+    reply: &Reply<Instructor>,
+) -> Pin<Box<impl Future<Output = Result<Q::Response, Failure>>>> {
+    Box::pin(call_with_key(session, key, request, reply))
+}
+
 /// Packs and uploads tests, and sets them. Returns what the instructor should know.
 async fn set_tests(
     env: &Env,
@@ -173,115 +186,8 @@ async fn set_tests(
     Ok(bundle.warnings(is_approved))
 }
 
-changes! {
-    /// A new course.
-    CreateCourse: CreateCourseRequest => CreateCourseResponse,
-    /// A course is changed.
-    UpdateCourse: UpdateCourseRequest => UpdateCourseResponse,
-    /// Somebody joins a course.
-    Enroll: EnrollRequest => EnrollResponse,
-    /// A role or its state is changed.
-    UpdateEnrollment: UpdateEnrollmentRequest => UpdateEnrollmentResponse,
-    /// A roster is imported, or looked at.
-    ImportRoster: ImportRosterRequest => ImportRosterResponse,
-    /// One-time codes are made.
-    IssueCodes: IssueCodesRequest => IssueCodesResponse,
-    /// A new code to join with.
-    CreateJoinCode: CreateJoinCodeRequest => CreateJoinCodeResponse,
-    /// It stops working.
-    RevokeJoinCode: RevokeJoinCodeRequest => RevokeJoinCodeResponse,
-    /// A new set of teams.
-    CreateTeamSet: CreateTeamSetRequest => CreateTeamSetResponse,
-    /// A set is changed.
-    UpdateTeamSet: UpdateTeamSetRequest => UpdateTeamSetResponse,
-    /// A set goes.
-    DeleteTeamSet: DeleteTeamSetRequest => DeleteTeamSetResponse,
-    /// Sets the members of a team.
-    SetTeam: SetTeamRequest => SetTeamResponse,
-    /// A team goes.
-    DeleteTeam: DeleteTeamRequest => DeleteTeamResponse,
-    /// Teams are drawn.
-    DrawTeams: DrawTeamsRequest => DrawTeamsResponse,
-    /// Teams are imported, or looked at.
-    ImportTeams: ImportTeamsRequest => ImportTeamsResponse,
-    /// A new term.
-    CreateTerm: CreateTermRequest => CreateTermResponse,
-    /// A term is changed.
-    UpdateTerm: UpdateTermRequest => UpdateTermResponse,
-    /// A term goes.
-    DeleteTerm: DeleteTermRequest => DeleteTermResponse,
-    /// A new module.
-    CreateModule: CreateModuleRequest => CreateModuleResponse,
-    /// A module is changed.
-    UpdateModule: UpdateModuleRequest => UpdateModuleResponse,
-    /// An empty module goes.
-    DeleteModule: DeleteModuleRequest => DeleteModuleResponse,
-    /// A material is changed.
-    UpdateMaterial: UpdateMaterialRequest => UpdateMaterialResponse,
-    /// A material goes.
-    DeleteMaterial: DeleteMaterialRequest => DeleteMaterialResponse,
-    /// A new assignment.
-    CreateAssignment: CreateAssignmentRequest => CreateAssignmentResponse,
-    /// An assignment is changed.
-    UpdateAssignment: UpdateAssignmentRequest => UpdateAssignmentResponse,
-    /// An assignment goes.
-    DeleteAssignment: DeleteAssignmentRequest => DeleteAssignmentResponse,
-    /// Grades are posted or hidden.
-    PostGrades: PostGradesRequest => PostGradesResponse,
-    /// Many grades at once.
-    ChangeGrades: ChangeGradesRequest => ChangeGradesResponse,
-    /// A new group.
-    CreateGroup: CreateAssignmentGroupRequest => CreateAssignmentGroupResponse,
-    /// A group is changed.
-    UpdateGroup: UpdateAssignmentGroupRequest => UpdateAssignmentGroupResponse,
-    /// A group goes.
-    DeleteGroup: DeleteAssignmentGroupRequest => DeleteAssignmentGroupResponse,
-    /// The policy is changed.
-    UpdatePolicy: UpdateGradingPolicyRequest => UpdateGradingPolicyResponse,
-    /// Students are shared out among graders.
-    AssignGraders: AssignGradersRequest => AssignGradersResponse,
-    /// A comment is kept to be used again.
-    SaveComment: SaveCommentRequest => SaveCommentResponse,
-    /// Such a comment goes.
-    DeleteComment: DeleteCommentRequest => DeleteCommentResponse,
-    /// Sets how an assignment is checked, stops its tests or removes them.
-    SetChecker: SetCheckerRequest => SetCheckerResponse,
-    /// Sets the rubric of an assignment.
-    SetRubric: SetRubricRequest => SetRubricResponse,
-    /// Other dates, or an excuse.
-    SetOverride: SetOverrideRequest => SetOverrideResponse,
-    /// A final grade is set.
-    SetFinalGrade: SetFinalGradeRequest => SetFinalGradeResponse,
-    /// Late work is accepted or declined.
-    DecideExtension: DecideExtensionRequestRequest => DecideExtensionRequestResponse,
-    /// A regrade request is granted or denied.
-    DecideRegrade: DecideRegradeRequest => DecideRegradeResponse,
-    /// A regrade request goes to somebody else.
-    RouteRegrade: RouteRegradeRequest => RouteRegradeResponse,
-    /// New items.
-    CreateItems: CreateItemsRequest => CreateItemsResponse,
-    /// An item is changed.
-    UpdateItem: UpdateItemRequest => UpdateItemResponse,
-    /// An item is archived, or taken out.
-    ArchiveItem: ArchiveItemRequest => ArchiveItemResponse,
-    /// Items may be practised, or no longer.
-    ReleaseItems: ReleaseItemsRequest => ReleaseItemsResponse,
-    /// Sets the questions of a quiz.
-    SetQuiz: SetQuizRequest => SetQuizResponse,
-    /// An item of a quiz is scored otherwise.
-    RegradeItem: RegradeItemRequest => RegradeItemResponse,
-    /// More time because of an outage.
-    ExtendForOutage: ExtendForOutageRequest => ExtendForOutageResponse,
-    /// A new account.
-    CreateUser: CreateUserRequest => CreateUserResponse,
-    /// An account is changed.
-    UpdateUser: UpdateUserRequest => UpdateUserResponse,
-    /// An account goes for good.
-    EraseUser: EraseUserRequest => EraseUserResponse,
-    /// Links an account to a person at an identity provider.
-    LinkAccount: LinkAccountRequest => LinkAccountResponse,
-    /// Removes an account's link.
-    UnlinkAccount: UnlinkAccountRequest => UnlinkAccountResponse,
-    /// Accounts are imported, or looked at.
-    ImportUsers: ImportUsersRequest => ImportUsersResponse,
-}
+// Every write with an idempotency key is a change. Writes of other kinds are listed here.
+lectern_proto::keyed_writes!(changes, {
+    IssueCodes, IssueCodesRequest, IssueCodesResponse;
+    CreateJoinCode, CreateJoinCodeRequest, CreateJoinCodeResponse;
+});

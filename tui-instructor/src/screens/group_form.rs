@@ -23,11 +23,11 @@ pub fn create(course: &str) -> FormScreen {
             slug: form.text("slug"),
             settings: Some(settings(form)?),
         };
-        Ok(Change::CreateGroup(request).into())
+        Ok(Change::CreateAssignmentGroup(request).into())
     })
     .note("Select the group in an assignment's settings.")
     .done(|made, cx| {
-        if let Made::CreateGroup(v1::CreateAssignmentGroupResponse { group: Some(group) }) = made {
+        if let Made::CreateAssignmentGroup(v1::CreateAssignmentGroupResponse { group: Some(group) }) = made {
             cx.toast(Tone::Good, format!("Group {} added.", group.slug));
         }
     })
@@ -47,7 +47,7 @@ pub fn edit(course: &str, group: &v1::AssignmentGroup, assignments: &[v1::Assign
             revision: before.revision,
             reason: form.text("reason"),
         };
-        Ok(Change::UpdateGroup(request).into())
+        Ok(Change::UpdateAssignmentGroup(request).into())
     })
     .about(read, move |message, _, _| {
         let Message::Policy(course, Ok(now)) = message else { return None };
@@ -55,7 +55,7 @@ pub fn edit(course: &str, group: &v1::AssignmentGroup, assignments: &[v1::Assign
     })
     .note("All grades are recalculated immediately.")
     .done(|made, cx| {
-        if let Made::UpdateGroup(v1::UpdateAssignmentGroupResponse { group: Some(group) }) = made {
+        if let Made::UpdateAssignmentGroup(v1::UpdateAssignmentGroupResponse { group: Some(group) }) = made {
             cx.toast(Tone::Good, format!("Group {} saved.", group.slug));
         }
     })
@@ -104,7 +104,7 @@ pub fn policy(course: &str, read: &v1::GetGradingPolicyResponse) -> FormScreen {
             revision,
             reason: form.text("reason"),
         };
-        Ok(Change::UpdatePolicy(request).into())
+        Ok(Change::UpdateGradingPolicy(request).into())
     })
     .about(read, |message, _, _| {
         let Message::Policy(course, Ok(now)) = message else { return None };

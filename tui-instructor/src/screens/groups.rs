@@ -80,7 +80,10 @@ impl Listing for Groups {
             yes: "delete".into(),
         };
         let (course, group) = (self.course.clone(), group.group_id.clone());
-        Some((question, Change::DeleteGroup(v1::DeleteAssignmentGroupRequest { course, group, reason: String::new() })))
+        Some((
+            question,
+            Change::DeleteAssignmentGroup(v1::DeleteAssignmentGroupRequest { course, group, reason: String::new() }),
+        ))
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {

@@ -144,11 +144,11 @@ fn decision(request: &v1::ExtensionRequest, accept: bool) -> FormScreen {
             accept,
             reason: form.text("reason"),
         };
-        Ok(Work::from(Change::DecideExtension(request)))
+        Ok(Work::from(Change::DecideExtensionRequest(request)))
     })
     .note(after)
     .done(move |made, cx| {
-        if let Made::DecideExtension(answer) = made {
+        if let Made::DecideExtensionRequest(answer) = made {
             let words = match &answer.submission {
                 Some(submission) => accepted_in_words(submission.attempt, &format!(" of {who}"), answer.counted),
                 None => format!("Declined. The work of {who} is kept."),

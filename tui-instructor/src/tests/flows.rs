@@ -251,7 +251,7 @@ fn late_work_is_declined_with_a_reason() {
     let (mut program, mut fake) = after("enter 7 x");
     program.type_text("the solution was discussed already");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::DecideExtension(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let Some(Change::DecideExtensionRequest(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert!(!request.accept && request.request_id == "r1" && !request.reason.is_empty());
 }
 

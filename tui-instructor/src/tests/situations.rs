@@ -252,6 +252,6 @@ fn late_work_is_accepted_where_it_is_read() {
     let (mut program, mut fake) = after("enter 7 enter");
     program.assert_shows("Here it is.");
     keys(&mut program, &mut fake, "y ctrl-s");
-    assert!(matches!(fake.changes.last(), Some(Change::DecideExtension(request)) if request.accept));
+    assert!(matches!(fake.changes.last(), Some(Change::DecideExtensionRequest(request)) if request.accept));
     program.assert_shows("Late-work requests");
 }

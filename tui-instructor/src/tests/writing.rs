@@ -172,12 +172,12 @@ fn weights_and_policy_are_saved_on_what_somebody_else_made_of_them_meanwhile() {
             read.groups.iter_mut().for_each(|group| group.revision = 6);
         }
     };
-    let Change::UpdatePolicy(request) = sent_after("enter 6 w p tab", "10", changed) else {
+    let Change::UpdateGradingPolicy(request) = sent_after("enter 6 w p tab", "10", changed) else {
         panic!("the policy is not saved")
     };
     let policy = request.policy.unwrap_or_default();
     assert_eq!((request.revision, policy.late_days, policy.late.is_some()), (5, 3, true));
-    let Change::UpdateGroup(request) = sent_after("enter 6 w e", "!", changed) else {
+    let Change::UpdateAssignmentGroup(request) = sent_after("enter 6 w e", "!", changed) else {
         panic!("the group is not saved")
     };
     assert_eq!((request.revision, request.settings.unwrap_or_default().name), (6, "Homework!".into()));

@@ -1,7 +1,8 @@
 //! The rights of a sign-in through an ssh gate: those of a student.
 //!
 //! A gate can sign in everybody who has a public key. So that a taken-over gate gets no more than students have, such a sign-in has
-//! no rights of its account, does not see the courses that its owner teaches, and runs only the commands listed here.
+//! no rights of its account, does not see the courses that its owner teaches, and runs only the commands that the contract
+//! marks with `gate: true`.
 
 use std::collections::BTreeSet;
 
@@ -57,38 +58,7 @@ pub(crate) fn require_students_command(actor: &Actor, body: &Body) -> Result<()>
     let Some(guest) = actor.guest() else { return Ok(()) };
     match body {
         Body::AddSshKey(_) if guest.by_key => refuse(because::key_adds_no_key()),
-        Body::AddSshKey(_)
-        | Body::RemoveSshKey(_)
-        | Body::SignOut(_)
-        | Body::TouchToken(_)
-        | Body::SetPassword(_)
-        | Body::UpdateUser(_)
-        | Body::SetMailSettings(_)
-        | Body::JoinByCode(_)
-        | Body::AnswerInvitation(_)
-        | Body::JoinTeam(_)
-        | Body::LeaveTeam(_)
-        | Body::MarkOpened(_)
-        | Body::MarkRead(_)
-        | Body::SaveDraft(_)
-        | Body::BeginUpload(_)
-        | Body::PutChunk(_)
-        | Body::Pledge(_)
-        | Body::WithdrawPledge(_)
-        | Body::Submit(_)
-        | Body::ChooseAttempt(_)
-        | Body::RequestRegrade(_)
-        | Body::CreateThread(_)
-        | Body::ReplyThread(_)
-        | Body::SetThreadState(_)
-        | Body::MakeThreadPrivate(_)
-        | Body::HideMessage(_)
-        | Body::AskInstructor(_)
-        | Body::StartQuizAttempt(_)
-        | Body::SaveAnswer(_)
-        | Body::FinishQuizAttempt(_)
-        | Body::Practise(_)
-        | Body::AnswerPractice(_) => Ok(()),
+        _ if body.rules().gate => Ok(()),
         _ => refuse(because::not_over_ssh()),
     }
 }

@@ -21,8 +21,9 @@ pub(crate) const ASSIGNMENTS: [&str; 9] =
 pub(crate) type Question<'a> = (&'static str, Box<dyn Fn(&View<'_>) -> refusal::Result<Vec<u8>> + 'a>);
 
 /// Methods that read, and are about no course.
-const ELSEWHERE: [&str; 10] = [
+const ELSEWHERE: [&str; 11] = [
     "CheckGate",
+    "GetStatus",
     "ListJoinTokens",
     "ListMembershipEvents",
     "ListReceiptKeys",
@@ -198,15 +199,21 @@ impl Scene {
     }
 }
 
+macro_rules! kinds {
+    ($($service:ident, $method:ident, $request:ident, $response:ident, $kind:ident;)*) => {
+        /// The name and kind of every unary method.
+        const KINDS: &[(&str, &str)] = &[$((stringify!($method), stringify!($kind))),*];
+    };
+}
+
+lectern_proto::unary_methods!(kinds, {});
+
 #[test]
 fn every_method_that_reads_is_asked_here() {
-    let methods = concat!(env!("CARGO_MANIFEST_DIR"), "/../../proto/rpc/src/methods.rs");
-    let methods = std::fs::read_to_string(methods).unwrap();
     let scene = Scene::new();
     let asked: Vec<&str> =
         scene.questions().into_iter().chain(Scene::questions_about("")).map(|(name, _)| name).collect();
-    let reads = methods.lines().filter(|line| line.ends_with(", Read;")).filter_map(|line| line.split(", ").nth(1));
-    let reads: Vec<&str> = reads.collect();
+    let reads: Vec<&str> = KINDS.iter().filter(|(_, kind)| *kind == "Read").map(|(method, _)| *method).collect();
     assert!(reads.len() > 40, "the list of methods is read");
     for method in reads {
         let is_asked = asked.contains(&&*format!("{method}Request"));

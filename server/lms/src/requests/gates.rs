@@ -74,7 +74,7 @@ pub fn has_sign_ins(store: &dyn Store, connection: &GateConnection) -> StoreResu
 }
 
 /// Ends the sign-ins of a connection.
-pub(crate) fn end_connection(
+pub(crate) fn end_gate_connection(
     tx: &mut Tx<'_, '_>,
     connection: &GateConnection,
 ) -> Result<v1::EndGateConnectionResponse> {

@@ -150,7 +150,7 @@ fn end_earlier_access(
     if is_first {
         secure(tx, record, &trail::first_provider_sign_in(&claims.provider))?;
     } else if loses_password {
-        sign_out(tx, record, &trail::provider_replaced_password(&claims.provider))?;
+        revoke_credentials(tx, record, &trail::provider_replaced_password(&claims.provider))?;
     }
     Ok(())
 }
@@ -165,11 +165,11 @@ pub(crate) fn secure(tx: &mut Tx<'_, '_>, record: &mut UserRecord, reason: &dyn 
     for identity in record.identities.iter_mut().filter(|identity| identity.linked_at_ms == 0) {
         identity.secured = true;
     }
-    sign_out(tx, record, reason)
+    revoke_credentials(tx, record, reason)
 }
 
 /// Ends an account's sign-ins, tokens, ssh keys and one-time code, with an audit entry. The caller saves the record.
-pub(crate) fn sign_out(tx: &mut Tx<'_, '_>, record: &mut UserRecord, reason: &dyn Value) -> Result<()> {
+pub(crate) fn revoke_credentials(tx: &mut Tx<'_, '_>, record: &mut UserRecord, reason: &dyn Value) -> Result<()> {
     let user = record.user.clone().unwrap_or_default();
     clear_code(record);
     revoke_others(tx, &user.user_id)?;

@@ -231,7 +231,7 @@ pub(crate) fn sign_out_accounts(
     }
     let mut record = account::existing(tx.store, &request.user)?;
     if !secure_old(tx, &mut record)? {
-        identities::sign_out(tx, &mut record, &reason)?;
+        identities::revoke_credentials(tx, &mut record, &reason)?;
     }
     accounts::save(tx, &record);
     Ok(v1::SignOutAccountsResponse { accounts: 1, next_page_token: String::new() })

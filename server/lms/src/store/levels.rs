@@ -1,7 +1,7 @@
 //! Feature levels: what apply does only once every node does it alike.
 //!
 //! A new rule asks [`Store::feature_level`] and begins at a level of its own. Commands that an older release cannot read are
-//! not proposed below their level ([`needed`]).
+//! not proposed below their level ([`needed`]), which the contract declares.
 //!
 //! The first release founded its clusters at level 1 and raised them to [`FLOOR`] as soon as their nodes had met. Accounts and
 //! courses that were created before that replay as they were applied (`applies_alike`); anything in those courses does not.
@@ -40,8 +40,6 @@ pub const RETENTION: u32 = 9;
 pub const COMPLETE_DELETION: u32 = 10;
 /// From here on people are told of answers, grades and due dates by mail.
 pub const MAIL: u32 = 9;
-/// From here on people sign in with accounts of an identity provider.
-pub const IDENTITY_PROVIDERS: u32 = 9;
 /// Administrators link and unlink accounts. A first sign-in through a provider checks id against username, and ends earlier
 /// sign-ins.
 pub const ACCOUNT_LINKS: u32 = 10;
@@ -66,37 +64,30 @@ pub const RUNNER_PAUSES: u32 = 10;
 /// The newest level that this domain knows.
 pub const NEWEST: u32 = 10;
 
+const _: () = assert!(Body::NEWEST_LEVEL <= NEWEST, "the contract declares a feature level above levels::NEWEST");
+
 /// Returns the level below which a command must not be proposed.
 pub fn needed(body: &Body) -> u32 {
+    body.rules().level.max(needed_by_fields(body))
+}
+
+/// Returns the level of the newest field that a command uses, for fields that are newer than their command. The first
+/// matching arm wins, so higher levels come first.
+fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
-        Body::CorrectTime(_) => CONFIRMED_TIME,
-        Body::PurgeDisks(_) => COMPLETE_DELETION,
-        Body::SignInWithClaims(_) => IDENTITY_PROVIDERS,
-        Body::LinkAccount(_)
-        | Body::UnlinkAccount(_)
-        | Body::LinkProvider(_)
-        | Body::UnlinkProvider(_)
-        | Body::SignOutAccounts(_) => ACCOUNT_LINKS,
+        Body::ChooseAttempt(request) if !request.user.is_empty() => ATTEMPT_LOCK,
+        Body::LeaseChecks(request) if request.pause.is_some() => RUNNER_PAUSES,
         _ if is_of_typed_answers(body) => TYPED_ANSWERS,
         _ if is_of_sections(body) => SECTIONS,
         _ if has_cells_or_extra_time(body) => CELLS_AND_EXTRA_TIME,
-        Body::LeaseChecks(request) if request.pause.is_some() => RUNNER_PAUSES,
-        _ if is_of_checks(body) => CHECKS,
+        _ if grants_runner_right(body) => CHECKS,
         _ if has_essays(body) => WRITTEN_ANSWERS,
         _ if has_bonus(body) => BONUS_GROUPS,
         Body::CreateUser(request) if !request.sortable_name.is_empty() => SORTABLE_NAMES,
         Body::UpdateUser(request) if request.sortable_name.is_some() => SORTABLE_NAMES,
         _ if deletes_work(body) => RETENTION,
         Body::CreateThread(request) if !request.answer.is_empty() => PUBLISHED_ANSWERS,
-        Body::ChooseAttempt(request) if !request.user.is_empty() => ATTEMPT_LOCK,
-        Body::SetMailSettings(_) | Body::NoteMail(_) => MAIL,
-        Body::AddSshKey(_)
-        | Body::RemoveSshKey(_)
-        | Body::SignInWithSshKey(_)
-        | Body::AddGate(_)
-        | Body::RemoveGate(_)
-        | Body::EndGateConnection(_) => SSH,
         _ => FLOOR,
     }
 }
@@ -157,10 +148,9 @@ fn has_cells_or_extra_time(body: &Body) -> bool {
     }
 }
 
-/// Returns whether a command is about checks or their runners.
-fn is_of_checks(body: &Body) -> bool {
+/// Returns whether a command makes an account a runner's.
+fn grants_runner_right(body: &Body) -> bool {
     match body {
-        Body::SetChecker(_) | Body::LeaseChecks(_) | Body::ReportCheck(_) | Body::RerunChecks(_) => true,
         Body::CreateUser(request) => request.rights.is_some_and(|rights| rights.runner),
         Body::UpdateUser(request) => request.rights.is_some_and(|rights| rights.runner),
         _ => false,
@@ -170,7 +160,6 @@ fn is_of_checks(body: &Body) -> bool {
 /// Returns whether a command has students' work deleted.
 fn deletes_work(body: &Body) -> bool {
     match body {
-        Body::SetRetention(_) => true,
         Body::UpdateCourse(request) => request.with_work,
         Body::EraseUser(request) => request.with_work,
         _ => false,

@@ -357,10 +357,14 @@ fn made(change: &Change) -> Made {
         Change::ChangeGrades(_) | Change::ImportGrades { .. } => {
             Made::ChangeGrades(v1::ChangeGradesResponse { changed: 18, change_id: "b9".into(), ..Default::default() })
         }
-        Change::CreateGroup(_) => Made::CreateGroup(v1::CreateAssignmentGroupResponse { group: policy().groups.pop() }),
-        Change::UpdateGroup(_) => Made::UpdateGroup(v1::UpdateAssignmentGroupResponse { group: policy().groups.pop() }),
-        Change::DeleteGroup(_) => Made::DeleteGroup(v1::DeleteAssignmentGroupResponse::default()),
-        Change::UpdatePolicy(_) => Made::UpdatePolicy(v1::UpdateGradingPolicyResponse::default()),
+        Change::CreateAssignmentGroup(_) => {
+            Made::CreateAssignmentGroup(v1::CreateAssignmentGroupResponse { group: policy().groups.pop() })
+        }
+        Change::UpdateAssignmentGroup(_) => {
+            Made::UpdateAssignmentGroup(v1::UpdateAssignmentGroupResponse { group: policy().groups.pop() })
+        }
+        Change::DeleteAssignmentGroup(_) => Made::DeleteAssignmentGroup(v1::DeleteAssignmentGroupResponse::default()),
+        Change::UpdateGradingPolicy(_) => Made::UpdateGradingPolicy(v1::UpdateGradingPolicyResponse::default()),
         Change::AssignGraders(_) => {
             Made::AssignGraders(v1::AssignGradersResponse { changed: 20, progress: Some(rubrics::progress()) })
         }
@@ -380,7 +384,9 @@ fn made(change: &Change) -> Made {
             r#override: Some(v1::Override { settings: it.settings, ..Default::default() }),
         }),
         Change::SetFinalGrade(_) => Made::SetFinalGrade(v1::SetFinalGradeResponse::default()),
-        Change::DecideExtension(_) => Made::DecideExtension(v1::DecideExtensionRequestResponse::default()),
+        Change::DecideExtensionRequest(_) => {
+            Made::DecideExtensionRequest(v1::DecideExtensionRequestResponse::default())
+        }
         Change::DecideRegrade(_) => Made::DecideRegrade(v1::DecideRegradeResponse { thread: regrades().pop() }),
         Change::RouteRegrade(_) => Made::RouteRegrade(v1::RouteRegradeResponse { thread: regrades().pop() }),
         Change::CreateItems(request) => Made::CreateItems(v1::CreateItemsResponse {
@@ -410,6 +416,7 @@ fn made(change: &Change) -> Made {
         Change::ImportUsers(_) => {
             Made::ImportUsers(v1::ImportUsersResponse { created: 1, unchanged: 0, rows: Vec::new() })
         }
+        other => panic!("the fake server has no response for {other:?}"),
     }
 }
 

@@ -32,19 +32,9 @@ const KNOWN_MS: i64 = leases::LOST_MS / 2;
 /// The time after which a runner without work asks again.
 const WAIT_MS: u32 = 1_000;
 
-/// Refuses a runner's account everything but checks, and what it does with itself.
+/// Limits a runner's account to the commands that the contract marks with `runner: true`.
 pub(crate) fn require_part(actor: &Actor, body: &Body) -> Result<()> {
-    let is_its_own = matches!(
-        body,
-        Body::LeaseChecks(_)
-            | Body::ReportCheck(_)
-            | Body::SignOut(_)
-            | Body::SetPassword(_)
-            | Body::IssueToken(_)
-            | Body::RevokeToken(_)
-            | Body::TouchToken(_)
-    );
-    if is_its_own || !actor.rights().runner {
+    if body.rules().runner || !actor.rights().runner {
         return Ok(());
     }
     refuse(because::runner_only_checks(&actor.user()?.username))

@@ -1,9 +1,13 @@
 //! Generates the messages of `lectern.v1` and `lectern.internal.v1`, the descriptor set that server reflection serves, the one
 //! that messages are shown with, and what requests are made of. Debug of a message shows nothing of the fields that are marked
 //! `(lectern.v1.secret)`.
+//!
+//! Also checks the options of methods and commands (`methods.rs`), and generates tables from them (`tables.rs`).
 
-#[path = "build/added_fields.rs"]
 mod added_fields;
+mod methods;
+mod options;
+mod tables;
 
 use std::{env, error::Error, fmt::Write as _, fs, path::PathBuf};
 
@@ -13,6 +17,10 @@ use protox::{
     prost_reflect::{DescriptorPool, FieldDescriptor, Kind, MessageDescriptor},
 };
 
+use crate::methods::{camel, snake};
+
+const RELEASED_COMMANDS: &str = include_str!("../released-commands.tsv");
+
 fn main() -> Result<(), Box<dyn Error>> {
     let files: Vec<PathBuf> =
         proto_files("lectern/v1")?.into_iter().chain(proto_files("lectern/internal/v1")?).collect();
@@ -20,6 +28,16 @@ fn main() -> Result<(), Box<dyn Error>> {
     // Encoded by protox, which keeps options that prost-types does not know, `(lectern.v1.secret)` among them.
     let compiled = compile(&files, false)?;
     fs::write(out.join("lectern_descriptors.bin"), compiled.encode_file_descriptor_set())?;
+    let contract = options::read(&compiled.descriptor_pool());
+    let errors = contract.errors(RELEASED_COMMANDS);
+    if !errors.is_empty() {
+        // Cargo prints these and fails the build.
+        for error in errors {
+            println!("cargo::error={error}");
+        }
+        return Ok(());
+    }
+    fs::write(out.join("tables.rs"), tables::generate(&contract))?;
     fs::write(out.join("shapes.rs"), shapes(&compiled.descriptor_pool()))?;
     fs::write(out.join("added_fields.rs"), added_fields::generate(&compiled.descriptor_pool())?)?;
     let with_secrets = with_secrets(&compiled.descriptor_pool());
@@ -131,23 +149,6 @@ fn ident(name: &str) -> String {
         "type" | "ref" | "move" | "match" | "use" | "where" | "in" | "for" | "as" => format!("r#{name}"),
         _ => name.into(),
     }
-}
-
-fn camel(name: &str) -> String {
-    let word =
-        |word: &str| word.chars().next().map(|first| first.to_uppercase().to_string() + &word[first.len_utf8()..]);
-    name.split('_').filter_map(word).collect()
-}
-
-fn snake(name: &str) -> String {
-    let mut snake = String::new();
-    for letter in name.chars() {
-        if letter.is_uppercase() && !snake.is_empty() {
-            snake.push('_');
-        }
-        snake.extend(letter.to_lowercase());
-    }
-    snake
 }
 
 fn compile(files: &[PathBuf], comments: bool) -> Result<Compiler, protox::Error> {

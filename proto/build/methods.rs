@@ -1,0 +1,243 @@
+//! The contract's methods and commands, and the checks that they must pass for the build to succeed.
+
+/// A unary method of the public API.
+pub struct Method {
+    pub service: String,
+    pub name: String,
+    /// The full name of the request type.
+    pub request: String,
+    /// The full name of the response type.
+    pub response: String,
+    /// The name of a `MethodRules.Kind`, or `None` if the option is missing.
+    pub kind: Option<String>,
+    pub rules: Rules,
+    /// The server's method is written by hand.
+    pub custom: bool,
+}
+
+/// A field of `Command.body`.
+pub struct Command {
+    pub number: u32,
+    pub name: String,
+    /// The full name of the field's type.
+    pub message: String,
+    /// The rules on the field itself. A command that embeds a request has its method's rules instead.
+    pub rules: Rules,
+}
+
+/// When a command may be proposed, and by whom.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub struct Rules {
+    /// The feature level, or 0 if it is missing.
+    pub level: u32,
+    pub gate: bool,
+    pub runner: bool,
+}
+
+pub struct Contract {
+    pub methods: Vec<Method>,
+    pub commands: Vec<Command>,
+}
+
+impl Contract {
+    /// Returns the command that embeds the method's request, if any.
+    pub fn command_of(&self, method: &Method) -> Option<&Command> {
+        self.commands.iter().find(|command| command.message == method.request)
+    }
+
+    /// Returns the method whose request the command embeds, if any.
+    fn method_of(&self, command: &Command) -> Option<&Method> {
+        self.methods.iter().find(|method| method.request == command.message)
+    }
+
+    /// Returns a command's rules, from its method if it has one.
+    pub fn rules_of(&self, command: &Command) -> Rules {
+        self.method_of(command).map_or(command.rules, |method| method.rules)
+    }
+
+    /// Returns a message for each mistake in the contract. `released` is the text of `released-commands.tsv`.
+    pub fn errors(&self, released: &str) -> Vec<String> {
+        let released: Vec<Command> = released.lines().filter(|line| !line.starts_with('#')).map(parse_row).collect();
+        let mut errors = Vec::new();
+        for method in &self.methods {
+            errors.extend(self.check_method(method).err().map(|error| format!("rpc {}: {error}", method.name)));
+        }
+        for command in &self.commands {
+            let name = match self.method_of(command) {
+                Some(method) => format!("rpc {}", method.name),
+                None => format!("command {}", command.name),
+            };
+            errors.extend(self.check_command(command, &released).err().map(|error| format!("{name}: {error}")));
+        }
+        for old in &released {
+            errors.extend(self.check_released(old).err().map(|error| format!("command {}: {error}", old.name)));
+        }
+        errors
+    }
+
+    fn check_method(&self, method: &Method) -> Result<(), String> {
+        let Some(kind) = method.kind.as_deref() else {
+            return Err("no kind; add `option (method) = { kind: ... };` (see options.proto)".into());
+        };
+        match (kind, self.command_of(method)) {
+            ("KEYED" | "REPEATABLE", Some(_)) => Ok(()),
+            (_, Some(_)) => Err(format!("the request of a {kind} method must not be stored in the log")),
+            ("KEYED" | "REPEATABLE", None) if !method.custom || method.rules != Rules::default() => {
+                let number = self.commands.iter().map(|command| command.number).max().unwrap_or_default() + 1;
+                let field = format!("{} {} = {number};", method.request, snake(&method.name));
+                Err(format!("no command; add `{field}` to Command.body in command.proto"))
+            }
+            ("SECRET" | "CODE", None) if !method.custom => Err(format!("a {kind} method needs `custom: true`")),
+            (_, None) if method.rules != Rules::default() => {
+                Err("`level`, `gate` and `runner` have no effect, because the request is not a command".into())
+            }
+            (_, None) => Ok(()),
+        }
+    }
+
+    fn check_command(&self, command: &Command, released: &[Command]) -> Result<(), String> {
+        let has_method = self.method_of(command).is_some();
+        if has_method && command.rules != Rules::default() {
+            return Err("its rules belong on the method; remove the option from command.proto".into());
+        }
+        let last_level = released.iter().map(|old| old.rules.level).max().unwrap_or_default();
+        let is_new = released.iter().all(|old| old.number != command.number);
+        let next_level = last_level + 1;
+        match self.rules_of(command).level {
+            0 if has_method => Err(format!("no feature level; a new write needs `level: {next_level}`")),
+            0 => Err(format!("no feature level; a new command needs `[(command) = {{ level: {next_level} }}]`")),
+            level if is_new && level <= last_level => {
+                Err(format!("released nodes at level {level} cannot apply it; use `level: {next_level}`"))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn check_released(&self, old: &Command) -> Result<(), String> {
+        let is_unchanged = self.commands.iter().any(|command| {
+            (command.number, &command.name, &command.message) == (old.number, &old.name, &old.message)
+                && self.rules_of(command).level == old.rules.level
+        });
+        if is_unchanged {
+            return Ok(());
+        }
+        let Command { number, message, rules, .. } = old;
+        Err(format!("it was released as field {number} of type {message} at level {}, and must stay so", rules.level))
+    }
+}
+
+/// Parses a line of `released-commands.tsv`.
+fn parse_row(line: &str) -> Command {
+    let parse = || {
+        let mut cells = line.split('\t');
+        let (number, name, message) = (cells.next()?.parse().ok()?, cells.next()?.into(), cells.next()?.into());
+        let rules = Rules { level: cells.next()?.parse().ok()?, ..Rules::default() };
+        Some(Command { number, name, message, rules })
+    };
+    parse().unwrap_or_else(|| panic!("released-commands.tsv: expected number, name, type and level in {line:?}"))
+}
+
+/// Converts `snake_case` to `CamelCase`.
+pub fn camel(name: &str) -> String {
+    let word =
+        |word: &str| word.chars().next().map(|first| first.to_uppercase().to_string() + &word[first.len_utf8()..]);
+    name.split('_').filter_map(word).collect()
+}
+
+/// Converts `CamelCase` to `snake_case`.
+pub fn snake(name: &str) -> String {
+    let mut snake = String::new();
+    for letter in name.chars() {
+        if letter.is_uppercase() && !snake.is_empty() {
+            snake.push('_');
+        }
+        snake.extend(letter.to_lowercase());
+    }
+    snake
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const RELEASED: &str = "# A comment.\n10\tadvance\tAdvance\t9\n";
+
+    /// Returns a valid contract with a released internal command and a new write.
+    fn contract() -> Contract {
+        let at_level = |level| Rules { level, ..Rules::default() };
+        Contract {
+            methods: vec![Method {
+                service: "PostService".into(),
+                name: "PinPost".into(),
+                request: "PinPostRequest".into(),
+                response: "PinPostResponse".into(),
+                kind: Some("KEYED".into()),
+                rules: at_level(10),
+                custom: false,
+            }],
+            commands: vec![
+                Command { number: 10, name: "advance".into(), message: "Advance".into(), rules: at_level(9) },
+                Command { number: 11, name: "pin_post".into(), message: "PinPostRequest".into(), rules: at_level(0) },
+            ],
+        }
+    }
+
+    #[track_caller]
+    fn assert_error(change: impl FnOnce(&mut Contract), expected: &str) {
+        let mut contract = contract();
+        change(&mut contract);
+        let errors = contract.errors(RELEASED);
+        assert!(errors.iter().any(|error| error.contains(expected)), "{errors:?}");
+    }
+
+    #[test]
+    fn valid_contract() {
+        assert_eq!(contract().errors(RELEASED), Vec::<String>::new());
+    }
+
+    #[test]
+    fn missing_kind() {
+        assert_error(|it| it.methods[0].kind = None, "rpc PinPost: no kind");
+    }
+
+    #[test]
+    fn missing_level() {
+        assert_error(|it| it.methods[0].rules.level = 0, "rpc PinPost: no feature level");
+        assert_error(|it| it.methods.clear(), "command pin_post: no feature level");
+    }
+
+    /// A level copied from a neighbouring method would stop old nodes during an upgrade.
+    #[test]
+    fn new_command_at_released_level() {
+        assert_error(|it| it.methods[0].rules.level = 9, "use `level: 10`");
+    }
+
+    #[test]
+    fn missing_command() {
+        assert_error(|it| it.commands.truncate(1), "add `PinPostRequest pin_post = 11;`");
+    }
+
+    #[test]
+    fn secret_request_in_log() {
+        assert_error(|it| it.methods[0].kind = Some("SECRET".into()), "must not be stored in the log");
+    }
+
+    #[test]
+    fn misplaced_rules() {
+        assert_error(|it| it.commands[1].rules.gate = true, "its rules belong on the method");
+        let read_with_level = |it: &mut Contract| {
+            it.commands.truncate(1);
+            it.methods[0].kind = Some("READ".into());
+        };
+        assert_error(read_with_level, "have no effect");
+    }
+
+    #[test]
+    fn released_command_changed() {
+        let expected = "command advance: it was released as field 10";
+        assert_error(|it| it.commands[0].number = 12, expected);
+        assert_error(|it| it.commands[0].message = "Other".into(), expected);
+        assert_error(|it| it.commands[0].rules.level = 10, expected);
+        assert_error(|it| drop(it.commands.remove(0)), expected);
+    }
+}

@@ -1,0 +1,61 @@
+//! Reads the methods and commands, with their options, from the compiled contract.
+
+use protox::prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, MethodDescriptor, ReflectMessage as _};
+
+use crate::methods::{Command, Contract, Method, Rules};
+
+pub fn read(pool: &DescriptorPool) -> Contract {
+    let mut methods = Vec::new();
+    for service in pool.services().filter(|service| service.package_name() == "lectern.v1") {
+        let is_unary = |method: &MethodDescriptor| !method.is_client_streaming() && !method.is_server_streaming();
+        methods.extend(service.methods().filter(is_unary).map(|method| read_method(&method)));
+    }
+    let command = pool.get_message_by_name("lectern.internal.v1.Command").expect("command.proto defines Command");
+    let body = command.oneofs().find(|oneof| oneof.name() == "body").expect("Command has a body");
+    let commands = body.fields().map(|field| read_command(&field)).collect();
+    Contract { methods, commands }
+}
+
+fn read_method(method: &MethodDescriptor) -> Method {
+    let option = extension(method.parent_pool(), &method.options(), "lectern.v1.method");
+    Method {
+        service: method.parent_service().name().into(),
+        name: method.name().into(),
+        request: method.input().full_name().into(),
+        response: method.output().full_name().into(),
+        kind: kind(&option),
+        rules: rules(&option),
+        custom: flag(&option, "custom"),
+    }
+}
+
+fn read_command(field: &FieldDescriptor) -> Command {
+    Command {
+        number: field.number(),
+        name: field.name().into(),
+        message: field.kind().as_message().expect("a command is a message").full_name().into(),
+        rules: rules(&extension(field.parent_pool(), &field.options(), "lectern.internal.v1.command")),
+    }
+}
+
+/// Returns the value of an option whose type is a message. A missing option is an empty message.
+fn extension(pool: &DescriptorPool, options: &DynamicMessage, name: &str) -> DynamicMessage {
+    let extension = pool.get_extension_by_name(name).expect("the contract defines the option");
+    options.get_extension(&extension).as_message().expect("the option is a message").clone()
+}
+
+/// Returns the name of a method's kind, or `None` if it is unspecified.
+fn kind(option: &DynamicMessage) -> Option<String> {
+    let field = option.descriptor().get_field_by_name("kind")?;
+    let number = option.get_field(&field).as_enum_number().filter(|number| *number != 0)?;
+    Some(field.kind().as_enum()?.get_value(number)?.name().into())
+}
+
+fn rules(option: &DynamicMessage) -> Rules {
+    let level = option.get_field_by_name("level").and_then(|level| level.as_u32()).expect("the option has a level");
+    Rules { level, gate: flag(option, "gate"), runner: flag(option, "runner") }
+}
+
+fn flag(option: &DynamicMessage, name: &str) -> bool {
+    option.get_field_by_name(name).and_then(|flag| flag.as_bool()).expect("the option has this flag")
+}

@@ -1,0 +1,99 @@
+//! Generates the tables of methods and commands that the other crates expand.
+//!
+//! Each table is a macro that calls another macro with its rows. `table!(callback, { extra })` expands to
+//! `callback! { extra rows }`. The code that uses a table is therefore ordinary source in the crate that needs it.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use crate::methods::{Contract, Method, camel, snake};
+
+/// The parameters that all tables take.
+const CALLBACK: &str = "$callback:path, { $($extra:tt)* }";
+
+pub fn generate(contract: &Contract) -> String {
+    [command_rules(contract), commands(contract), unary_methods(contract), keyed_writes(contract), services(contract)]
+        .concat()
+}
+
+/// Generates `Body::rules` and `Body::NEWEST_LEVEL`.
+fn command_rules(contract: &Contract) -> String {
+    let (mut arms, mut newest) = (String::new(), 0);
+    for command in &contract.commands {
+        let rules = contract.rules_of(command);
+        let fields = format!("level: {}, gate: {}, runner: {}", rules.level, rules.gate, rules.runner);
+        let _ = writeln!(arms, "Self::{}(_) => CommandRules {{ {fields} }},", camel(&command.name));
+        newest = newest.max(rules.level);
+    }
+    format!(
+        "impl Body {{
+/// The highest feature level that a command declares.
+pub const NEWEST_LEVEL: u32 = {newest};
+/// Returns the rules that the contract declares for this command.
+pub fn rules(&self) -> CommandRules {{ match self {{\n{arms}}} }}
+}}\n"
+    )
+}
+
+fn commands(contract: &Contract) -> String {
+    let mut rows = String::new();
+    for command in &contract.commands {
+        let _ = writeln!(rows, "{}, {};", camel(&command.name), command.name);
+    }
+    table("commands", "`Variant, field;` for each command in `Command.body`", &arm("", &rows))
+}
+
+fn unary_methods(contract: &Contract) -> String {
+    let mut rows = String::new();
+    for method in &contract.methods {
+        let kind = camel(&method.kind.as_deref().unwrap_or_default().to_lowercase());
+        let _ = writeln!(rows, "{}, {}, {kind};", method.service, signature(method));
+    }
+    table("unary_methods", "`Service, Method, Request, Response, Kind;` for each unary method", &arm("", &rows))
+}
+
+fn keyed_writes(contract: &Contract) -> String {
+    let mut rows = String::new();
+    for method in contract.methods.iter().filter(|method| method.kind.as_deref() == Some("KEYED")) {
+        let _ = writeln!(rows, "{};", signature(method));
+    }
+    table("keyed_writes", "`Method, Request, Response;` for each write with an idempotency key", &arm("", &rows))
+}
+
+fn services(contract: &Contract) -> String {
+    let mut arms = String::new();
+    for service in contract.methods.iter().map(|method| &method.service).collect::<BTreeSet<_>>() {
+        let (mut reads, mut writes) = (String::new(), String::new());
+        for method in contract.methods.iter().filter(|method| method.service == *service && !method.custom) {
+            let row = format!("{}, {}", snake(&method.name), short(&method.request));
+            let _ = match contract.command_of(method) {
+                Some(command) => writeln!(writes, "{row}, {};", camel(&command.name)),
+                None => writeln!(reads, "{row};"),
+            };
+        }
+        let rows = format!("{}_server::{service}\nreads {{\n{reads}}}\nwrites {{\n{writes}}}\n", snake(service));
+        arms += &arm(&format!("{service}, "), &rows);
+    }
+    let rows = "`module::Service reads { method, Request; } writes { method, Request, Variant; }` for the service \
+                named by the first argument. Methods marked `custom` are left out";
+    table("service_methods", rows, &arms)
+}
+
+fn table(name: &str, rows: &str, arms: &str) -> String {
+    format!(
+        "/// Calls a macro with extra tokens, followed by {rows}.\n#[macro_export]\nmacro_rules! {name} {{\n{arms}}}\n"
+    )
+}
+
+fn arm(prefix: &str, rows: &str) -> String {
+    format!("({prefix}{CALLBACK}) => {{ $callback! {{ $($extra)*\n{rows}}} }};\n")
+}
+
+fn signature(method: &Method) -> String {
+    format!("{}, {}, {}", method.name, short(&method.request), short(&method.response))
+}
+
+/// Strips the package from a type's full name.
+fn short(name: &str) -> &str {
+    name.trim_start_matches("lectern.v1.")
+}

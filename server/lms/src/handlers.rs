@@ -1,0 +1,24 @@
+//! The handlers of all commands and queries, in one namespace.
+//!
+//! Generated code finds a handler here by its name. Apply calls `update_announcement` for the command of that name, and
+//! the server calls `list_announcements` for the method `ListAnnouncements`. A new file in `requests/` needs an entry
+//! below. A new function in a listed file does not.
+
+// The globs also bring in helpers, whose names may clash. A clash on a handler's name is still a compile error.
+#![allow(ambiguous_glob_reexports)]
+// Some modules only have command handlers, which are private to this crate.
+#![allow(unused_imports)]
+
+pub(crate) use crate::clock::{advance, raise_feature_level};
+// Other modules have helpers of this name.
+pub(crate) use crate::requests::notifications::mark_read;
+#[doc(no_inline)]
+pub use crate::requests::{
+    accesses::*, accounts::*, announcements::*, assignments::*, attempts::*, audit::*, auth::*, bulk::*, calendar::*,
+    checks::*, codes::*, comments::*, courses::*, drafts::*, enrollments::*, erasure::*, extensions::*, feedback::*,
+    final_grades::*, gates::*, gradebook::*, graders::*, grades::*, grading_policy::*, groups::*, home::*,
+    identities::*, invitations::*, join_codes::*, links::*, mail::*, materials::*, notifications::*, outages::*,
+    overrides::*, own_records::*, quizzes::*, receipts::*, registrar::*, regrades::*, retention::*, roster::*,
+    rubrics::*, sections::*, ssh_keys::*, statistics::*, submissions::*, teams::*, terms::*, threads::*,
+    time_correction::*, tutors::*, uploads::*,
+};
