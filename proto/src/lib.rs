@@ -48,6 +48,9 @@ pub const V1_DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/lect
 /// marked `(lectern.v1.secret)` there.
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/lectern_descriptors.bin"));
 
+/// The format of the commands that this release writes and applies (`Command.version`).
+pub const COMMAND_VERSION: u32 = 1;
+
 /// The name of the section that every course has.
 pub const USUAL_SECTION: &str = "Default";
 

@@ -11,6 +11,7 @@ use std::time::Instant;
 
 use lectern_lms::testing::{World, token};
 use lectern_lms::{Overlay, apply};
+use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{Command, command::Body};
 use lectern_proto::v1::{self, AccountRights, EnrollmentType, SubmissionType};
 use prost::Message as _;
@@ -82,7 +83,7 @@ fn command(world: &mut World, number: usize) -> Vec<u8> {
         ..v1::SubmitRequest::default()
     };
     let command = Command {
-        version: 1,
+        version: COMMAND_VERSION,
         stamped_at_ms: world.now_ms,
         token_id: token(&format!("student{}", number % STUDENTS)),
         idempotency_key: world.id(),

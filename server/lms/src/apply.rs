@@ -1,5 +1,6 @@
 //! Applying one command of the log.
 
+use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::{
     v1 as internal,
     v1::{Command, Outcome, command::Body, outcome},
@@ -18,9 +19,6 @@ use crate::store::overlay::Overlay;
 use crate::store::refusal::{Failure, Refusal, Result};
 use crate::store::words::because;
 use crate::store::{Store, StoreError, levels, lookup};
-
-/// The newest command format this program understands.
-pub const COMMAND_VERSION: u32 = 1;
 
 /// The result of applying a command.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,5 +1,6 @@
 //! A small world to test the domain in: a store in memory, people with tokens, a course.
 
+use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{
     Command, CourseRecord, EnrollmentRecord, GateConnection, Outcome, RaiseFeatureLevel, Refusal, TokenRecord,
     UserRecord, command::Body, outcome,
@@ -157,7 +158,7 @@ impl World {
     /// Applies a command as `username` (nobody when empty) with an idempotency key (none when empty).
     pub fn run_with_key(&mut self, username: &str, key: &str, body: Body) -> Outcome {
         let command = Command {
-            version: 1,
+            version: COMMAND_VERSION,
             stamped_at_ms: self.now_ms,
             token_id: if username.is_empty() { Vec::new() } else { token(username) },
             idempotency_key: key.into(),

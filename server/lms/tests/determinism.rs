@@ -3,6 +3,7 @@
 use lectern_lms::memory::MemoryStore;
 use lectern_lms::testing::{World, token};
 use lectern_lms::{Applied, Overlay, apply};
+use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{
     ActivateAccount, Advance, Command, IssueToken, SetCodes, SetPassword, TouchToken, UserCode, command::Body,
 };
@@ -112,7 +113,7 @@ fn command(world: &mut World, choice: Choice, number: usize) -> Vec<u8> {
     let body = body(&world.store, choice);
     let (_, who, _, n) = choice;
     Command {
-        version: 1,
+        version: COMMAND_VERSION,
         // Stamps go back now and then, as when a leader with another clock takes over.
         stamped_at_ms: world.now_ms + i64::try_from(number).unwrap() * 100 - i64::from(n) * 70,
         token_id: token(PEOPLE[usize::from(who)]),

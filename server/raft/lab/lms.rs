@@ -12,6 +12,7 @@ use lectern_lms::{
     lookup,
     testing::{World, token},
 };
+use lectern_proto::COMMAND_VERSION;
 use lectern_proto::{
     POINT,
     internal::v1::{Advance, Command, GradeRecord, IdempotencyRecord, Outcome, command::Body, outcome},
@@ -319,7 +320,7 @@ impl Machine for Lms {
     fn command(request: u64, attempt: u64, stamp_ms: i64) -> Vec<u8> {
         let (username, _, body) = ask(request);
         let command = Command {
-            version: 1,
+            version: COMMAND_VERSION,
             stamped_at_ms: stamp_ms,
             token_id: token(&username),
             idempotency_key: key_of(request),
@@ -333,8 +334,13 @@ impl Machine for Lms {
 
     fn time_passes(attempt: u64, stamp_ms: i64, since_ms: Option<i64>) -> Option<Vec<u8>> {
         let body = Some(Body::Advance(Advance { leaderless_since_ms: since_ms }));
-        let command =
-            Command { version: 1, stamped_at_ms: stamp_ms, id_seed: id_seed(attempt), body, ..Command::default() };
+        let command = Command {
+            version: COMMAND_VERSION,
+            stamped_at_ms: stamp_ms,
+            id_seed: id_seed(attempt),
+            body,
+            ..Command::default()
+        };
         Some(command.encode_to_vec())
     }
 

@@ -57,6 +57,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use lectern_lms::Store;
+use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{Command, Outcome, command::Body};
 use lectern_proto::v1::{ClusterTime, GetStatusResponse};
 use lectern_raft::{Input, Refused, RequestId};
@@ -87,8 +88,6 @@ pub(crate) use stats::Moving;
 
 /// The format of entries about the cluster that this program proposes.
 const CLUSTER_ENTRY_VERSION: u32 = 1;
-/// The format of commands this program proposes.
-const COMMAND_VERSION: u32 = 1;
 /// A command larger than this is refused: it would hold up everything behind it.
 pub const MAX_COMMAND_BYTES: usize = 8 << 20;
 /// Bytes of file chunks in the log but not yet applied: small commands are not queued behind more than this.

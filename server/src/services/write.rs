@@ -6,6 +6,7 @@
 use std::time::Duration;
 
 use lectern_lms::{Reason, levels, words};
+use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{Command, command::Body, outcome};
 use lectern_proto::v1::StartQuizAttemptRequest;
 use lectern_rpc::{Call, Kind};
@@ -16,8 +17,6 @@ use super::metadata::{self, Caller};
 use super::{Api, errors, secrets};
 use crate::node::Contact;
 
-/// Format of commands.
-const COMMAND_VERSION: u32 = 1;
 /// The longest time for a proposal.
 const DEADLINE: Duration = Duration::from_secs(15);
 

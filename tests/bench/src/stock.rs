@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use lectern_client::{Secret, new_key};
 use lectern_lms::{Overlay, apply, auth};
+use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{ActivateAccount, Command, SetCodes, UserCode, command::Body, outcome};
 use lectern_proto::v1;
 use lectern_server::services::secrets::{new_token, token_id};
@@ -23,8 +24,6 @@ use crate::system::NODES;
 const BATCH: usize = 256;
 const CACHE_BYTES: usize = 256 << 20;
 const WRITE_BUFFER_BYTES: usize = 64 << 20;
-/// The format of the commands that are made here.
-const COMMAND_VERSION: u32 = 1;
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// People enrolled by one import.
 const IMPORTED: usize = 5_000;
