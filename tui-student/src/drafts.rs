@@ -301,7 +301,7 @@ mod tests {
     fn where_nothing_can_be_written_no_text_stays_that_is_older_than_the_servers() {
         let dir = tempfile::tempdir().unwrap();
         // It is written beside it first, and no disk takes a name as long as that one's.
-        let path = dir.path().join("a".repeat(240));
+        let path = dir.path().join("a".repeat(250));
         for (synced, stays) in [(false, true), (true, false)] {
             fs::write(&path, "older").unwrap();
             assert!(replace(&path, &LocalDraft { synced, ..LocalDraft::default() }).is_err());

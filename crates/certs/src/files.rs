@@ -6,6 +6,8 @@ use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use lectern_atomic_file::Replacement;
+
 use crate::CertsError;
 
 /// For the owner alone.
@@ -52,15 +54,12 @@ pub(crate) fn create(files: &[(PathBuf, String, u32)]) -> Result<(), CertsError>
 
 /// Replaces a file in one step, and keeps the old one.
 pub(crate) fn replace(path: &Path, text: &str, mode: u32) -> Result<(), CertsError> {
-    let dir = path.parent().unwrap_or(Path::new("."));
-    let temporary = dir.join(format!(".{}.new", name(path)));
-    // A leftover of a run that was cut off.
-    let _ = fs::remove_file(&temporary);
-    write_new(&temporary, text, mode).map_err(|source| at(&temporary, source))?;
+    let replacement = Replacement::new(path, text.as_bytes(), mode).map_err(|source| at(path, source))?;
+    replacement.file().sync_all().map_err(|source| at(path, source))?;
     if path.exists() {
         keep(path)?;
     }
-    fs::rename(&temporary, path).map_err(|source| at(path, source))
+    replacement.commit().map_err(|source| at(path, source))
 }
 
 /// Links what is about to be replaced into `old/`.

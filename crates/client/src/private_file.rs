@@ -1,7 +1,7 @@
 //! Files that only the user can read: mode 0600, in directories of mode 0700, replaced as a whole.
 
 use std::fs::{self, File, TryLockError};
-use std::io::{self, Write as _};
+use std::io;
 use std::path::Path;
 
 use crate::ClientError;
@@ -22,14 +22,7 @@ pub fn read(path: &Path) -> Result<Option<String>, ClientError> {
 pub fn replace(path: &Path, text: &str) -> Result<(), ClientError> {
     let directory = path.parent().unwrap_or(Path::new("."));
     make_directory(directory)?;
-    let name = path.file_name().and_then(|name| name.to_str()).unwrap_or("file");
-    let temporary = directory.join(format!(".{name}.{}", ulid::Ulid::generate()));
-    let written = write_new(&temporary, text).and_then(|()| fs::rename(&temporary, path));
-    if written.is_err() {
-        // The first error matters most.
-        let _ = fs::remove_file(&temporary);
-    }
-    written.map_err(|error| ClientError::io(path, error))?;
+    lectern_atomic_file::write(path, text.as_bytes(), 0o600).map_err(|error| ClientError::io(path, error))?;
     keep_names(directory);
     Ok(())
 }
@@ -76,16 +69,6 @@ pub(crate) fn while_locked<T>(
     let changed = change();
     drop(lock);
     changed
-}
-
-fn write_new(path: &Path, text: &str) -> io::Result<()> {
-    let mut options = File::options();
-    options.write(true).create_new(true);
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.open(path)?;
-    file.write_all(text.as_bytes())?;
-    file.sync_all()
 }
 
 #[cfg(unix)]

@@ -1,12 +1,13 @@
 //! Finding and running this machine's programs, and writing its files.
 
 use std::ffi::OsStr;
-use std::fs::{self, File, Permissions};
-use std::io::{ErrorKind, Write as _};
-use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _, PermissionsExt as _, fchown};
+use std::fs::{self, Permissions};
+use std::io::ErrorKind;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, fchown};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use lectern_atomic_file::Replacement;
 use lectern_cli::{Error, Result};
 
 /// The folders with programs. `PATH` is not used: sshd must not run programs from an administrator's home.
@@ -59,15 +60,13 @@ pub fn make_folder(path: &Path) -> Result<()> {
 
 /// Replaces a file in one step. With a `group`, only that group can read it.
 pub fn write(path: &Path, text: &str, group: Option<u32>) -> Result<()> {
-    let temporary = path.with_extension("new");
-    let written =
-        File::options().write(true).create(true).truncate(true).mode(0o600).open(&temporary).and_then(|mut file| {
-            file.write_all(text.as_bytes())?;
-            fchown(&file, None, group)?;
-            file.set_permissions(Permissions::from_mode(if group.is_some() { 0o640 } else { 0o644 }))?;
-            file.sync_all()?;
-            fs::rename(&temporary, path)
-        });
+    let written = Replacement::new(path, text.as_bytes(), 0o600).and_then(|replacement| {
+        let file = replacement.file();
+        fchown(file, None, group)?;
+        file.set_permissions(Permissions::from_mode(if group.is_some() { 0o640 } else { 0o644 }))?;
+        file.sync_all()?;
+        replacement.commit()
+    });
     written.map_err(|error| Error::io(path, error))
 }
 

@@ -3,14 +3,13 @@
 use std::path::Path;
 use std::{fs, io};
 
+use lectern_atomic_file::Replacement;
+
 use crate::store::LAST_BACKUP;
 
 /// A backup of that moment is complete.
 pub(super) fn note(data_dir: &Path, created_at_ms: i64) -> io::Result<()> {
-    let path = data_dir.join(LAST_BACKUP);
-    let partial = path.with_extension("partial");
-    fs::write(&partial, format!("{created_at_ms}\n"))?;
-    fs::rename(&partial, &path)
+    Replacement::new(&data_dir.join(LAST_BACKUP), format!("{created_at_ms}\n").as_bytes(), 0o666)?.commit()
 }
 
 /// Of which moment the last complete one is, Unix milliseconds.

@@ -1,8 +1,8 @@
 //! The data directory: where things are, that one process has it, and what to sweep away.
 
-use std::fs::{self, DirBuilder, File, OpenOptions, TryLockError};
-use std::io::{self, Write};
-use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _, PermissionsExt as _};
+use std::fs::{self, DirBuilder, File, TryLockError};
+use std::io;
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
@@ -302,17 +302,7 @@ impl DataDir {
 
     /// Writes a file of the directory's root atomically and durably, for its owner's eyes only.
     pub fn write_file(&self, path: &Path, contents: &[u8]) -> Result<(), DataDirError> {
-        let partial = path.with_extension("partial");
-        let written = OpenOptions::new()
-            .write(true)
-            .create(true)
-            .truncate(true)
-            .mode(0o600)
-            .open(&partial)
-            .and_then(|mut file| file.write_all(contents).and_then(|()| file.sync_all()))
-            .and_then(|()| fs::rename(&partial, path))
-            .and_then(|()| sync_dir(&self.root));
-        written.map_err(io_error(path))
+        lectern_atomic_file::write(path, contents, 0o600).and_then(|()| sync_dir(&self.root)).map_err(io_error(path))
     }
 }
 

@@ -1,0 +1,100 @@
+//! Replaces a file atomically: readers see the old contents or the new ones, never a part.
+//!
+//! The contents go to a hidden temporary file in the same directory, which is then renamed. The directory is not
+//! synced. A caller that needs the rename to survive a power cut must sync it afterwards.
+
+use std::ffi::OsString;
+use std::fs::File;
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+
+use tempfile::NamedTempFile;
+
+/// Replaces the file at `path`, syncing the contents first. `mode` is the Unix mode, reduced by the umask.
+pub fn write(path: &Path, contents: &[u8], mode: u32) -> io::Result<()> {
+    let replacement = Replacement::new(path, contents, mode)?;
+    replacement.file().sync_all()?;
+    replacement.commit()
+}
+
+/// A temporary file that will replace another. It is deleted if it is dropped without a commit.
+///
+/// Use it instead of [`write()`] to do something between writing and renaming, or to skip the sync.
+#[derive(Debug)]
+pub struct Replacement {
+    temporary: NamedTempFile,
+    path: PathBuf,
+}
+
+impl Replacement {
+    /// Writes `contents` to a temporary file beside `path`, without syncing. `mode` is the Unix mode, reduced by the
+    /// umask.
+    pub fn new(path: &Path, contents: &[u8], mode: u32) -> io::Result<Self> {
+        let mut prefix = OsString::from(".");
+        prefix.push(path.file_name().unwrap_or_default());
+        prefix.push(".");
+        let directory = path.parent().unwrap_or(Path::new("."));
+        // Unlike `tempfile_in`, `make_in` keeps the temporary name out of error messages.
+        let temporary = tempfile::Builder::new().prefix(&prefix).make_in(directory, |path| create(path, mode))?;
+        temporary.as_file().write_all(contents)?;
+        Ok(Self { temporary, path: path.to_owned() })
+    }
+
+    /// Returns the temporary file.
+    pub fn file(&self) -> &File {
+        self.temporary.as_file()
+    }
+
+    /// Renames the temporary file over the target.
+    pub fn commit(self) -> io::Result<()> {
+        self.temporary.persist(&self.path)?;
+        Ok(())
+    }
+}
+
+#[cfg_attr(not(unix), allow(unused_variables))]
+fn create(path: &Path, mode: u32) -> io::Result<File> {
+    let mut options = File::options();
+    options.write(true).create_new(true);
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, mode);
+    options.open(path)
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use std::fs;
+    use std::os::unix::fs::PermissionsExt as _;
+
+    use super::*;
+
+    #[test]
+    fn replaces_contents_and_mode() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("key");
+        write(&path, b"old contents", 0o644).unwrap();
+        write(&path, b"new", 0o600).unwrap();
+        assert_eq!(fs::read(&path).unwrap(), b"new");
+        assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
+        assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
+    }
+
+    #[test]
+    fn drop_keeps_old_file() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("key");
+        fs::write(&path, "old").unwrap();
+        drop(Replacement::new(&path, b"new", 0o600).unwrap());
+        assert_eq!(fs::read(&path).unwrap(), b"old");
+        assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
+    }
+
+    #[test]
+    fn failed_rename_removes_temporary() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("directory");
+        fs::create_dir(&path).unwrap();
+        assert!(write(&path, b"new", 0o600).is_err());
+        assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
+    }
+}
