@@ -1,10 +1,12 @@
 //! Tar archives, with or without gzip, as GNU tar, macOS and Windows write them: recognising and unpacking them.
 
+use std::cell::Cell;
 use std::fs::{self, File};
 use std::io::{self, BufReader, Read, Seek as _};
 use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
+use tar::{Archive, Entry, EntryType};
 
 use crate::{Error, Result, output, packed, text, transfer};
 
@@ -13,7 +15,7 @@ const BLOCK: usize = 512;
 const MOST_BYTES: u64 = 2 << 30;
 /// The most entries: more than any assignment takes.
 const MOST_ENTRIES: usize = 20_000;
-/// The largest header that carries a long name.
+/// The largest size of an entry's headers, which include long names.
 const MOST_HEADER_BYTES: u64 = 1 << 20;
 
 /// Tells whether a file is a tar archive, by its content.
@@ -42,111 +44,73 @@ pub fn unpack(path: &Path, into: &Path) -> Result<()> {
     })
 }
 
-fn entries(mut archive: impl Read, into: &Path) -> io::Result<()> {
-    let (mut long, mut total) = (LongNames::default(), 0);
-    for _ in 0..MOST_ENTRIES {
-        let mut header = [0; BLOCK];
-        archive.read_exact(&mut header)?;
-        if header == [0; BLOCK] {
-            // The checksum of gzip comes last.
-            return io::copy(&mut archive, &mut io::sink()).map(drop);
+fn entries(mut reader: impl Read, into: &Path) -> io::Result<()> {
+    let limit = Cell::new(MOST_HEADER_BYTES);
+    let mut archive = Archive::new(StrictReader { inner: &mut reader, limit: &limit });
+    for (index, entry) in archive.entries()?.enumerate() {
+        if index == MOST_ENTRIES {
+            return Err(io::Error::other(format!("it has more than {MOST_ENTRIES} entries")));
         }
-        let size = size_of_entry(&header).ok_or_else(|| io::Error::other("it is damaged"))?;
-        total += BLOCK as u64 + size.next_multiple_of(BLOCK as u64);
-        if total >= MOST_BYTES {
+        // The parser's own errors have the kind `Other`.
+        let mut entry = entry.map_err(|error| if error.kind() == io::ErrorKind::Other { damaged() } else { error })?;
+        // A sparse file stores less than its size.
+        let stored_bytes = entry.header().entry_size()?.min(entry.size());
+        if entry.raw_file_position().saturating_add(stored_bytes) >= MOST_BYTES {
             return Err(io::Error::other("it unpacks to over 2 GiB"));
         }
-        let mut content = archive.by_ref().take(size);
-        match header[156] {
-            kind @ (b'L' | b'K' | b'x') if size <= MOST_HEADER_BYTES => {
-                let mut bytes = Vec::new();
-                content.read_to_end(&mut bytes)?;
-                long.note(kind, &bytes);
-            }
-            b'g' => {}
-            kind => {
-                let LongNames { name, target } = std::mem::take(&mut long);
-                let name = name.unwrap_or_else(|| short_name(&header));
-                let target = target.unwrap_or_else(|| packed::name_of(field(&header[157..257])));
-                write(kind, (&name, &target), &mut content, into)?;
-            }
-        }
-        let rest = content.limit() + size.next_multiple_of(BLOCK as u64) - size;
-        if io::copy(&mut archive.by_ref().take(rest), &mut io::sink())? < rest {
-            return Err(io::ErrorKind::UnexpectedEof.into());
-        }
+        // Allow for this entry's content and the next entry's headers.
+        limit.set(stored_bytes.saturating_add(MOST_HEADER_BYTES));
+        write(&mut entry, into)?;
     }
-    Err(io::Error::other(format!("it has more than {MOST_ENTRIES} entries")))
+    // The checksum of gzip comes last.
+    io::copy(&mut reader, &mut io::sink()).map(drop)
 }
 
-fn write(kind: u8, (name, target): (&str, &str), content: &mut impl Read, into: &Path) -> io::Result<()> {
+fn write(entry: &mut Entry<'_, impl Read>, into: &Path) -> io::Result<()> {
+    let kind = entry.header().entry_type();
+    let name = packed::name_of(&entry.path_bytes());
+    let is_directory = kind.is_dir() || name.ends_with('/');
     let is_history = name.split('/').any(|part| part == ".git");
-    if kind == b'5' || name.ends_with('/') || is_history || packed::is_of_the_system(name) {
+    if is_directory || is_history || kind.is_pax_global_extensions() || packed::is_of_the_system(&name) {
         return Ok(());
     }
-    let path = into.join(transfer::local_name(name.trim_start_matches("./")));
+    let local_path = |name: &str| into.join(transfer::local_name(name.trim_start_matches("./")));
+    let path = local_path(&name);
     fs::create_dir_all(path.parent().unwrap_or(into))?;
     match kind {
-        b'0' | b'7' | 0 => io::copy(content, &mut File::create(&path)?).map(drop),
-        // A second name of an earlier file.
-        b'1' => fs::hard_link(into.join(transfer::local_name(target.trim_start_matches("./"))), &path),
+        EntryType::Regular | EntryType::Continuous => io::copy(entry, &mut File::create(&path)?).map(drop),
+        EntryType::Link => {
+            let target = packed::name_of(&entry.link_name_bytes().unwrap_or_default());
+            fs::hard_link(local_path(&target), &path)
+        }
         _ => {
-            output::note(&format!("left out: {} (not a regular file)", text::clean(name)));
+            output::note(&format!("left out: {} (not a regular file)", text::clean(&name)));
             Ok(())
         }
     }
 }
 
-/// The names of the next entry, if its header has no room for them.
-#[derive(Default)]
-struct LongNames {
-    name: Option<String>,
-    target: Option<String>,
+fn damaged() -> io::Error {
+    io::Error::other("it is damaged")
 }
 
-impl LongNames {
-    /// Reads GNU's entry for a long name or target, or the lines of a pax header: `30 path=NAME`.
-    fn note(&mut self, kind: u8, bytes: &[u8]) {
-        match kind {
-            b'L' => self.name = Some(packed::name_of(field(bytes))),
-            b'K' => self.target = Some(packed::name_of(field(bytes))),
-            _ => {
-                for line in bytes.split(|byte| *byte == b'\n') {
-                    let record = line.splitn(2, |byte| *byte == b' ').nth(1).unwrap_or_default();
-                    if let Some(name) = record.strip_prefix(b"path=") {
-                        self.name = Some(packed::name_of(name));
-                    } else if let Some(target) = record.strip_prefix(b"linkpath=") {
-                        self.target = Some(packed::name_of(target));
-                    }
-                }
-            }
+/// A reader that fails at the end of its input, and after `limit` bytes.
+///
+/// The `tar` crate accepts an archive that stops between two entries, and reads long names of any size into memory.
+struct StrictReader<'a, R> {
+    inner: R,
+    limit: &'a Cell<u64>,
+}
+
+impl<R: Read> Read for StrictReader<'_, R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.inner.read(buffer)?;
+        if count == 0 && !buffer.is_empty() {
+            return Err(io::ErrorKind::UnexpectedEof.into());
         }
+        self.limit.set(self.limit.get().checked_sub(count as u64).ok_or_else(damaged)?);
+        Ok(count)
     }
-}
-
-fn short_name(header: &[u8; BLOCK]) -> String {
-    let name = packed::name_of(field(&header[..100]));
-    // GNU's own format has other fields where the standard has the folder.
-    match field(&header[345..500]) {
-        folder if !folder.is_empty() && header[257..263] == *b"ustar\0" => {
-            format!("{}/{name}", packed::name_of(folder))
-        }
-        _ => name,
-    }
-}
-
-/// Returns the size of an entry's content, if the checksum of its header is right.
-fn size_of_entry(header: &[u8; BLOCK]) -> Option<u64> {
-    let octal = |bytes| u64::from_str_radix(str::from_utf8(field(bytes)).ok()?.trim(), 8).ok();
-    let summed = header[..148].iter().chain(&[b' '; 8]).chain(&header[156..]);
-    if octal(&header[148..156])? != summed.map(|byte| u64::from(*byte)).sum::<u64>() {
-        return None;
-    }
-    octal(&header[124..136])
-}
-
-fn field(bytes: &[u8]) -> &[u8] {
-    bytes.split(|byte| *byte == 0).next().unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -200,6 +164,29 @@ mod tests {
             let error = unpack(&archive, &root.path().join(number.to_string())).unwrap_err().to_string();
             assert!(error.contains(why), "{} bytes: {error}", bytes.len());
         }
+    }
+
+    /// Returns an archive with one file.
+    fn archive_of(name: &str, content: &[u8]) -> Vec<u8> {
+        let mut header = tar::Header::new_gnu();
+        header.set_size(content.len() as u64);
+        let mut builder = tar::Builder::new(Vec::new());
+        builder.append_data(&mut header, name, content).unwrap();
+        builder.into_inner().unwrap()
+    }
+
+    #[test]
+    fn header_limit_ignores_content() {
+        let out = tempfile::tempdir().unwrap();
+        entries(&*archive_of("large", &vec![1; 3 << 20]), out.path()).unwrap();
+        assert_eq!(fs::metadata(out.path().join("large")).unwrap().len(), 3 << 20);
+    }
+
+    #[test]
+    fn oversized_name_is_refused() {
+        let out = tempfile::tempdir().unwrap();
+        let error = entries(&*archive_of(&"n".repeat(2 << 20), b""), out.path()).unwrap_err();
+        assert_eq!(error.to_string(), "it is damaged");
     }
 
     #[test]
