@@ -1,6 +1,8 @@
 //! A passage as students read it: its own words, and where they stand.
 
 use lectern_search::Passage;
+use textwrap::core::Word;
+use textwrap::{Options, WordSeparator, WordSplitter};
 
 use crate::fences::visible;
 
@@ -77,7 +79,7 @@ fn set(text: &str) -> String {
             (last, is_text) = (next, true);
         }
         if is_text {
-            wrap(&paragraph, &mut set);
+            set += &wrap(&paragraph);
         } else {
             set += line;
         }
@@ -94,20 +96,14 @@ fn goes_on(line: &str, next: &str, widest: usize) -> bool {
     is_text && !line.starts_with([' ', '>']) && line.chars().count() + 1 + word + SLACK > widest
 }
 
-fn wrap(paragraph: &str, set: &mut String) {
-    let mut column = 0;
-    for word in paragraph.split(' ') {
-        let length = word.chars().count();
-        if column > 0 && column + 1 + length > COLUMNS {
-            set.push('\n');
-            column = 0;
-        } else if column > 0 {
-            set.push(' ');
-            column += 1;
-        }
-        *set += word;
-        column += length;
-    }
+/// Wraps a paragraph at spaces to [`COLUMNS`] characters.
+fn wrap(paragraph: &str) -> String {
+    let words = WordSeparator::Custom(|line| {
+        let words = WordSeparator::AsciiSpace.find_words(line);
+        Box::new(words.map(|word| Word { width: word.chars().count(), ..word }))
+    });
+    let options = Options::new(COLUMNS).break_words(false).word_splitter(WordSplitter::NoHyphenation);
+    textwrap::fill(paragraph, options.word_separator(words))
 }
 
 /// The most backticks in a row.

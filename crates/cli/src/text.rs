@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 pub use lectern_client::now_ms;
 use lectern_proto::POINT;
-use unicode_width::UnicodeWidthStr;
+use textwrap::{Options, WordSplitter};
 
 use crate::zone;
 
@@ -24,19 +24,9 @@ pub fn clean_body(text: &str) -> String {
 /// Wraps a text at spaces to a width.
 pub fn wrapped(text: &str, room: Option<usize>) -> String {
     let Some(room) = room else { return text.to_owned() };
-    let mut lines: Vec<String> = Vec::new();
-    for paragraph in text.split('\n') {
-        let mut line = String::new();
-        for word in paragraph.split(' ') {
-            if !line.is_empty() && line.width() + 1 + word.width() > room {
-                lines.push(std::mem::take(&mut line));
-            } else if !line.is_empty() {
-                line.push(' ');
-            }
-            line.push_str(word);
-        }
-        lines.push(line);
-    }
+    let options = Options::new(room).break_words(false).word_splitter(WordSplitter::NoHyphenation);
+    let lines: Vec<_> =
+        text.split('\n').flat_map(|line| textwrap::wrap(line.trim_start_matches(' '), &options)).collect();
     lines.join("\n")
 }
 
@@ -166,6 +156,7 @@ mod tests {
         assert_eq!(wrapped(question, Some(15)), "Drain node 2?\nNode 2 gives\nits vote away.");
         assert_eq!(wrapped(question, Some(3)), "Drain\nnode\n2?\nNode\n2\ngives\nits\nvote\naway.");
         assert_eq!(wrapped(question, None), question);
+        assert_eq!(wrapped("a late-work request", Some(8)), "a\nlate-work\nrequest");
     }
 
     #[test]

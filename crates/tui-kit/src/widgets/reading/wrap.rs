@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use textwrap::core::Word;
+use textwrap::{WordSeparator, WrapAlgorithm};
 use unicode_segmentation::UnicodeSegmentation;
 
 use crate::text;
@@ -10,19 +12,24 @@ use crate::text;
 /// scripts that write without spaces. The spaces a break stands for are in no line. A newline ends a line; tabs are taken to
 /// be spaces already.
 pub fn ranges(text: &str, room: usize) -> Vec<Range<usize>> {
-    let mut lines = Vec::new();
+    let widths = [room.max(1)];
+    let mut ranges = Vec::new();
     let mut start = 0;
     for paragraph in text.split('\n') {
-        let mut filler = Filler { room: room.max(1), line: start..start, used: 0, lines: &mut lines };
-        let mut at = start;
-        for word in paragraph.split(' ') {
-            filler.word(at, word);
-            at += word.len() + 1;
+        let pieces = pieces(paragraph, widths[0]);
+        let lines = WrapAlgorithm::FirstFit.wrap(&pieces, &widths);
+        for line in &lines {
+            let next = start + line.iter().map(|piece| piece.word.len() + piece.whitespace.len()).sum::<usize>();
+            let end = next - line.last().map_or(0, |piece| piece.whitespace.len());
+            // Indentation that leaves no room for the first word is dropped.
+            if end > start || lines.len() == 1 {
+                ranges.push(start..end);
+            }
+            start = next;
         }
-        filler.end_line();
-        start += paragraph.len() + 1;
+        start += 1;
     }
-    lines
+    ranges
 }
 
 /// The lines of a text that is cut only where it is full: code, whose spaces mean something. With each, whether it goes on
@@ -31,79 +38,63 @@ pub fn cut(text: &str, room: usize) -> Vec<(Range<usize>, bool)> {
     let mut lines = Vec::new();
     let mut start = 0;
     for whole in text.split('\n') {
-        let mut cut = Vec::new();
-        let mut filler = Filler { room: room.max(1), line: start..start, used: 0, lines: &mut cut };
-        filler.letters(start, whole);
-        filler.end_line();
-        lines.extend(cut.into_iter().enumerate().map(|(index, line)| (line, index > 0)));
+        let parts = cut_line(whole, room.max(1)).into_iter();
+        lines.extend(parts.map(|part| (start + part.start..start + part.end, part.start > 0)));
         start += whole.len() + 1;
     }
     lines
 }
 
-/// Fills one line after the other.
-struct Filler<'a> {
-    room: usize,
-    /// The line being filled, and the columns it takes.
-    line: Range<usize>,
-    used: usize,
-    lines: &'a mut Vec<Range<usize>>,
+/// Splits a paragraph wherever a line may end.
+fn pieces(paragraph: &str, width: usize) -> Vec<Word<'_>> {
+    let mut pieces = Vec::new();
+    for Word { word, whitespace, .. } in WordSeparator::AsciiSpace.find_words(paragraph) {
+        let (mut start, mut before) = (0, "");
+        if !word.is_ascii() {
+            for (offset, letter) in word.grapheme_indices(true) {
+                if may_break(before, letter) {
+                    push_piece(&mut pieces, &word[start..offset], "", width);
+                    start = offset;
+                }
+                before = letter;
+            }
+        }
+        push_piece(&mut pieces, &word[start..], whitespace, width);
+    }
+    pieces
 }
 
-impl Filler<'_> {
-    fn word(&mut self, at: usize, word: &str) {
-        if word.is_ascii() {
-            return self.piece(at, word);
-        }
-        let mut start = 0;
-        let mut before = "";
-        for (offset, letter) in word.grapheme_indices(true) {
-            if may_break(before, letter) {
-                self.piece(at + start, &word[start..offset]);
-                start = offset;
-            }
-            before = letter;
-        }
-        self.piece(at + start, &word[start..]);
+/// Adds a piece and the spaces after it. A piece that is wider than a line is cut, and starts on a new line.
+fn push_piece<'a>(pieces: &mut Vec<Word<'a>>, mut word: &'a str, whitespace: &'a str, width: usize) {
+    if text::width(word) > width {
+        let mut parts = cut_line(word, width);
+        let last = parts.pop().unwrap_or_default();
+        // These parts count as overfull, so that each gets its own line.
+        pieces.extend(parts.into_iter().map(|part| Word {
+            word: &word[part],
+            whitespace: "",
+            penalty: "",
+            width: width + 1,
+        }));
+        word = &word[last];
     }
+    pieces.push(Word { word, whitespace, penalty: "", width: text::width(word) });
+}
 
-    /// Adds an unbreakable piece at `at`. Only spaces are between it and the line before it.
-    fn piece(&mut self, at: usize, piece: &str) {
-        if piece.is_empty() {
-            return;
+/// Cuts a line between graphemes into parts of at most `width` columns. Returns at least one part.
+fn cut_line(line: &str, width: usize) -> Vec<Range<usize>> {
+    let mut parts = Vec::new();
+    let (mut start, mut used) = (0, 0);
+    for (offset, letter) in line.grapheme_indices(true) {
+        let letter_width = text::width(letter);
+        if used + letter_width > width && offset > start {
+            parts.push(start..offset);
+            (start, used) = (offset, 0);
         }
-        let width = text::width(piece);
-        let gap = at - self.line.end;
-        if self.used + gap + width <= self.room {
-            self.line.end = at + piece.len();
-            self.used += gap + width;
-            return;
-        }
-        if !self.line.is_empty() {
-            self.end_line();
-        }
-        self.line = at..at;
-        self.used = 0;
-        self.letters(at, piece);
+        used += letter_width;
     }
-
-    /// Letters that are parted wherever a line is full.
-    fn letters(&mut self, at: usize, letters: &str) {
-        for (offset, letter) in letters.grapheme_indices(true) {
-            let (start, width) = (at + offset, text::width(letter));
-            if self.used + width > self.room && !self.line.is_empty() {
-                self.end_line();
-                self.line = start..start;
-                self.used = 0;
-            }
-            self.line.end = start + letter.len();
-            self.used += width;
-        }
-    }
-
-    fn end_line(&mut self) {
-        self.lines.push(self.line.clone());
-    }
+    parts.push(start..line.len());
+    parts
 }
 
 /// Returns whether a line may end between two characters of a word: beside a wide one, unless a bracket or a stop would
