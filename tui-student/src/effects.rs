@@ -1,6 +1,5 @@
 //! Work outside the update: calls, the stream of changes, files of this machine.
 
-use std::collections::BTreeSet;
 use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -11,12 +10,12 @@ use lectern_client::Call;
 use lectern_proto::v1;
 use lectern_tui_kit::program::{BETWEEN_TRIES, Reply};
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::{self, Follower, all, call, call_with_key, told};
+use lectern_tui_kit::shared::{self, Follower, call_with_key, told};
 
 use crate::answers::Waiting;
 use crate::drafts::{Drafts, LocalDraft};
 use crate::last_home;
-use crate::model::{AssignmentRef, Attempts, Grades};
+use crate::model::AssignmentRef;
 use crate::program::Student;
 
 mod keys;
@@ -28,6 +27,7 @@ mod submit;
 
 pub use keys::KeyChange;
 pub use queued::{Queued, QueuedState};
+pub use reads::{Message, Read};
 pub use submit::{HandedIn, Offer, Picked, PickedFiles, Progress, Stored};
 
 /// The tools of effects. Cheap to clone.
@@ -57,10 +57,10 @@ impl Env {
 pub enum Effect {
     /// Of the shared screens.
     Shared(shared::Effect),
+    /// Loads something.
+    Read(Read),
     /// Hear of changes on the server from now on.
     Follow,
-    /// The person's ssh keys.
-    SshKeys,
     /// Add or remove one.
     ChangeSshKeys {
         /// Idempotency key.
@@ -85,32 +85,6 @@ pub enum Effect {
         /// The username.
         username: String,
     },
-    /// A course with its syllabus.
-    Course {
-        /// Its slug.
-        course: String,
-    },
-    /// The assignments of a course.
-    Assignments {
-        /// Its slug.
-        course: String,
-    },
-    /// One assignment.
-    Assignment(AssignmentRef),
-    /// One's attempts, uploads and extension requests.
-    Attempts(AssignmentRef),
-    /// Reads the results of automatic tests for an attempt; the latest for 0.
-    Check(AssignmentRef, u32),
-    /// One's grades in a course.
-    Grades {
-        /// Its slug.
-        course: String,
-    },
-    /// One's regrade requests in a course.
-    Regrades {
-        /// Its slug.
-        course: String,
-    },
     /// The draft as this machine has it, and as the server has it.
     OpenDraft {
         /// Of which assignment.
@@ -118,10 +92,6 @@ pub enum Effect {
         /// The username.
         username: String,
     },
-    /// The draft as the server has it.
-    ServerDraft(AssignmentRef),
-    /// The versions of it that the server keeps.
-    DraftRevisions(AssignmentRef),
     /// Another text beside it.
     OtherDraft(AssignmentRef, Other),
     /// Keep a draft on this machine.
@@ -154,8 +124,6 @@ pub enum Effect {
         /// The attempt.
         attempt: u32,
     },
-    /// A quiz, and the student's attempts.
-    Quiz(AssignmentRef),
     /// Begin an attempt.
     StartQuiz {
         /// Idempotency key.
@@ -164,13 +132,6 @@ pub enum Effect {
         place: AssignmentRef,
         /// Empty where there is none.
         access_code: String,
-    },
-    /// An attempt with its questions.
-    QuizAttempt {
-        /// Of which quiz.
-        place: AssignmentRef,
-        /// The attempt.
-        attempt: u32,
     },
     /// The answers of an attempt that this machine saved, and the cluster has not decided on.
     WaitingAnswers {
@@ -218,11 +179,6 @@ pub enum Effect {
         /// The attempt.
         attempt: u32,
     },
-    /// The student's mastery of each topic.
-    Mastery {
-        /// The course.
-        course: String,
-    },
     /// Ask for a question to practise with.
     Practise {
         /// Idempotency key.
@@ -255,11 +211,6 @@ pub enum Effect {
         /// Whose.
         username: String,
     },
-    /// The work that is queued on this machine.
-    Outbox {
-        /// The reader.
-        username: String,
-    },
     /// Send queued work now.
     SendFromOutbox {
         /// Whose.
@@ -275,13 +226,6 @@ pub enum Effect {
         username: String,
         /// Its id.
         id: String,
-    },
-    /// The teams of a set.
-    Teams {
-        /// The course's slug.
-        course: String,
-        /// The set's name.
-        set: String,
     },
     /// Join a team, or leave one's own.
     SignUp {
@@ -330,97 +274,6 @@ pub struct Teams {
     pub teams: Vec<v1::Team>,
 }
 
-/// The results of the effects.
-#[derive(Clone, Debug, PartialEq)]
-#[allow(clippy::large_enum_variant, reason = "a few at a time, each moved once")]
-pub enum Message {
-    /// Of the shared screens.
-    Shared(shared::Message),
-    /// The time has passed.
-    Paused,
-    /// The home.
-    Home(Result<v1::GetHomeResponse, Failure>),
-    /// The home as this machine keeps it.
-    LastHome(Option<Box<v1::GetHomeResponse>>),
-    /// A course with its syllabus.
-    Course(Box<Result<v1::Course, Failure>>),
-    /// Assignments.
-    Assignments(Result<Vec<v1::Assignment>, Failure>),
-    /// One assignment, and cluster time.
-    Assignment(Box<Result<(v1::Assignment, i64), Failure>>),
-    /// Attempts.
-    Attempts(Result<Attempts, Failure>),
-    /// The results of automatic tests for an attempt, if it has any.
-    Check(Box<Result<Option<v1::Check>, Failure>>),
-    /// Grades.
-    Grades(Result<Grades, Failure>),
-    /// Regrade requests.
-    Regrades(Result<Vec<v1::Thread>, Failure>),
-    /// The draft of this machine, if any.
-    KeptDraft(Result<Option<LocalDraft>, Failure>),
-    /// The draft of the server, if any.
-    ServerDraft(Result<Option<v1::DraftRevision>, Failure>),
-    /// Its versions, latest first.
-    DraftRevisions(Result<Vec<v1::DraftRevision>, Failure>),
-    /// It is kept on this machine.
-    Kept(Result<(), Failure>),
-    /// The server does not take the draft yet; it is tried again.
-    DraftWaits(Failure),
-    /// The draft is saved on the server.
-    DraftSaved(Result<v1::SaveDraftResponse, Failure>),
-    /// The files on the disk.
-    LookedAt(Result<PickedFiles, Failure>),
-    /// The work queued on this machine, and not submitted.
-    Queued(Result<BTreeSet<AssignmentRef>, Failure>),
-    /// The same, each by itself.
-    Outbox(Result<Vec<Queued>, Failure>),
-    /// The person's ssh keys.
-    SshKeys(Result<Vec<v1::SshKey>, Failure>),
-    /// One was added or removed.
-    SshKeysChanged(Result<(), Failure>),
-    /// Queued work was deleted.
-    QueuedWithdrawn(Result<AssignmentRef, Failure>),
-    /// The progress of a submission.
-    Progress(Progress),
-    /// The end of a submission.
-    HandedIn {
-        /// Of which assignment.
-        place: AssignmentRef,
-        /// The end.
-        outcome: Result<HandedIn, Failure>,
-    },
-    /// The attempt that counts now.
-    Chosen(Result<v1::Counted, Failure>),
-    /// A quiz, and one's attempts.
-    Quiz(Result<v1::GetQuizResponse, Failure>),
-    /// An attempt has begun, or was under way.
-    QuizStarted(Result<v1::StartQuizAttemptResponse, Failure>),
-    /// An attempt with its questions, and cluster time.
-    QuizAttempt(Box<Result<(v1::QuizAttempt, i64), Failure>>),
-    /// The answers of an attempt that this machine saved.
-    WaitingAnswers(Vec<Waiting>),
-    /// The cluster does not take an answer yet; it is tried again.
-    AnswerWaits(Failure),
-    /// An answer is kept.
-    AnswerSaved(Result<v1::SaveAnswerResponse, Failure>),
-    /// An attempt is handed in.
-    QuizFinished(Result<v1::QuizAttempt, Failure>),
-    /// The student's mastery of each topic.
-    Mastery(Result<Vec<v1::TopicMastery>, Failure>),
-    /// A question to practise with.
-    Practised(Result<v1::PracticeQuestion, Failure>),
-    /// The result of an answer in practice.
-    PracticeAnswered(Result<v1::AnswerPracticeResponse, Failure>),
-    /// The path of a saved receipt.
-    ReceiptKept(Result<PathBuf, Failure>),
-    /// Teams.
-    Teams(Result<Teams, Failure>),
-    /// A team was joined or left.
-    SignedUp(Result<(), Failure>),
-    /// An upload was given up.
-    Withdrawn(Result<(), Failure>),
-}
-
 /// Returns whether an effect changes something, here or on the server.
 pub fn is_change(effect: &Effect) -> bool {
     match effect {
@@ -451,6 +304,7 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
     let message = match effect {
         Effect::Shared(effect) => return shared::perform(session, effect, reply).await,
         Effect::Follow => return env.0.follower.follow(session, reply).await,
+        Effect::Read(read) => reads::answer(session, read, reply).await,
         Effect::Pause { ms } => {
             tokio::time::sleep(Duration::from_millis(ms)).await;
             Message::Paused
@@ -465,45 +319,10 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
         }
         Effect::LastHome { username } => Message::LastHome(last_home::read(session, &username).await.map(Box::new)),
         Effect::ForgetHome { username } => return last_home::forget(session, &username).await,
-        Effect::Course { course } => {
-            let found = call(session, v1::GetCourseRequest { course }, reply).await;
-            Message::Course(Box::new(found.map(|found| found.course.unwrap_or_default())))
-        }
-        Effect::Assignments { course } => {
-            let request =
-                |page_token| v1::ListAssignmentsRequest { course: course.clone(), page_token, ..Default::default() };
-            Message::Assignments(all(session, request, reply).await)
-        }
-        Effect::Assignment(place) => {
-            let request = v1::GetAssignmentRequest { course: place.course, assignment: place.assignment };
-            let found = call(session, request, reply).await;
-            Message::Assignment(Box::new(found.map(|it| (it.assignment.unwrap_or_default(), it.now_ms))))
-        }
-        Effect::Attempts(place) => Message::Attempts(told(reads::attempts(session, place).await, reply).await),
-        Effect::Check(AssignmentRef { course, assignment }, attempt) => {
-            let request = v1::GetCheckRequest { course, assignment, user: String::new(), attempt };
-            Message::Check(Box::new(call(session, request, reply).await.map(|found| found.check)))
-        }
-        Effect::Grades { course } => Message::Grades(told(reads::grades(session, course).await, reply).await),
-        Effect::Regrades { course } => {
-            let request =
-                |page_token| v1::ListRegradesRequest { course: course.clone(), page_token, ..Default::default() };
-            Message::Regrades(all(session, request, reply).await)
-        }
         Effect::OpenDraft { place, username } => {
             let kept = env.0.drafts.read(session, &username, &place).await;
             reply.send(Message::KeptDraft(kept)).await;
             Message::ServerDraft(reads::draft(session, place, None, reply).await)
-        }
-        Effect::ServerDraft(place) => Message::ServerDraft(reads::draft(session, place, None, reply).await),
-        Effect::DraftRevisions(place) => {
-            let request = |page_token| v1::ListDraftRevisionsRequest {
-                course: place.course.clone(),
-                assignment: place.assignment.clone(),
-                page_token,
-                ..Default::default()
-            };
-            Message::DraftRevisions(all(session, request, reply).await)
         }
         Effect::OtherDraft(place, other) => {
             Message::ServerDraft(reads::draft(session, place, Some(other), reply).await)
@@ -514,7 +333,6 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
             Message::DraftSaved(save_draft(env, &key, &place, draft, start_over, reply).await)
         }
         Effect::SendQueued { username } => return queued::send_all(session, &username, reply).await,
-        Effect::Outbox { username } => Message::Outbox(queued::list(session, &username)),
         Effect::SendFromOutbox { username, place, id } => {
             let outcome = queued::send_one(session, &username, &id, reply).await;
             let goes_on = outcome.as_ref().is_err_and(|failure| failure.transient);
@@ -530,7 +348,6 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
             queued::tell(session, reply).await;
             Message::QueuedWithdrawn(withdrawn)
         }
-        Effect::SshKeys => keys::list(session, reply).await,
         Effect::ChangeSshKeys { key, change } => keys::change(session, &key, change, reply).await,
         Effect::LookAt(paths) => Message::LookedAt(submit::look_at(paths).await),
         Effect::HandIn(offer) => {
@@ -550,21 +367,16 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
             let chosen = call_with_key(session, &key, request, reply).await;
             Message::Chosen(chosen.map(|chosen| chosen.counted.unwrap_or_default()))
         }
-        Effect::Quiz(_)
-        | Effect::StartQuiz { .. }
-        | Effect::QuizAttempt { .. }
+        Effect::StartQuiz { .. }
         | Effect::WaitingAnswers { .. }
         | Effect::KeepAnswer { .. }
         | Effect::SaveAnswer { .. }
         | Effect::FinishQuiz { .. } => return quizzes::perform(env, effect, reply).await,
-        Effect::Mastery { .. } | Effect::Practise { .. } | Effect::AnswerPractice { .. } => {
-            practice::perform(session, effect, reply).await
-        }
+        Effect::Practise { .. } | Effect::AnswerPractice { .. } => practice::perform(session, effect, reply).await,
         Effect::KeepReceipt { place, attempt } => {
             let kept = receipt::of_attempt(&place.course, &place.assignment, attempt, session).await;
             Message::ReceiptKept(told(kept, reply).await.map(|(_, path)| path))
         }
-        Effect::Teams { course, set } => Message::Teams(told(reads::teams(session, course, set).await, reply).await),
         Effect::SignUp { key, course, set: team_set, team } => Message::SignedUp(if let Some(team) = team {
             let request = v1::JoinTeamRequest { course, team_set, team };
             call_with_key(session, &key, request, reply).await.map(|_| ())

@@ -1,9 +1,9 @@
-//! Loading, adding and removing the person's ssh keys.
+//! Adding and removing the person's ssh keys.
 
 use lectern_cli::Session;
 use lectern_proto::v1;
 use lectern_tui_kit::program::Reply;
-use lectern_tui_kit::shared::{call, call_with_key};
+use lectern_tui_kit::shared::call_with_key;
 
 use super::Message;
 use crate::program::Student;
@@ -15,10 +15,6 @@ pub enum KeyChange {
     Add(v1::AddSshKeyRequest),
     /// Remove the key with this fingerprint.
     Remove(String),
-}
-
-pub(super) async fn list(session: &Session, reply: &Reply<Student>) -> Message {
-    Message::SshKeys(call(session, v1::ListSshKeysRequest {}, reply).await.map(|listed| listed.keys))
 }
 
 /// Makes a change under an idempotency key.

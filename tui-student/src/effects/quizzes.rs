@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use lectern_cli::Session;
 use lectern_proto::v1;
 use lectern_tui_kit::program::Reply;
-use lectern_tui_kit::shared::{call, call_with_key};
+use lectern_tui_kit::shared::call_with_key;
 
 use super::{Effect, Env, Message, until_taken};
 use crate::answers::{self, ToSend, Waiting};
@@ -15,24 +15,10 @@ use crate::program::Student;
 pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
     let session = env.session();
     let message = match effect {
-        Effect::Quiz(place) => {
-            let request = v1::GetQuizRequest { course: place.course, assignment: place.assignment };
-            Message::Quiz(call(session, request, reply).await)
-        }
         Effect::StartQuiz { key, place, access_code } => {
             let request =
                 v1::StartQuizAttemptRequest { course: place.course, assignment: place.assignment, access_code };
             Message::QuizStarted(call_with_key(session, &key, request, reply).await)
-        }
-        Effect::QuizAttempt { place, attempt } => {
-            let request = v1::GetQuizAttemptRequest {
-                course: place.course,
-                assignment: place.assignment,
-                attempt,
-                ..Default::default()
-            };
-            let found = call(session, request, reply).await;
-            Message::QuizAttempt(Box::new(found.map(|it| (it.attempt.unwrap_or_default(), it.now_ms))))
         }
         Effect::WaitingAnswers { username, place, attempt } => {
             Message::WaitingAnswers(answers::read(answers::file(session, &username, &place, attempt)).await)

@@ -1,17 +1,189 @@
-//! Answers that are put together of several, or of several pages.
+//! The reads, and the messages that effects send back.
 
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use lectern_cli::practice::weakest_first;
 use lectern_cli::{Error, Session, pages};
 use lectern_proto::v1;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::call;
+use lectern_tui_kit::shared::{self, all, call, told};
 
-use super::{Other, Teams};
+use super::{HandedIn, Other, PickedFiles, Progress, Queued, Teams, queued};
+use crate::answers::Waiting;
+use crate::drafts::LocalDraft;
 use crate::model::{AssignmentRef, Attempts, Grades};
 use crate::program::Student;
 
+/// Declares each read with its arguments, its result and its code. Generates a [`Read`] and a [`Message`] variant of the
+/// same name.
+macro_rules! reads {
+    ($session:ident, $reply:ident; $(
+        $(#[$doc:meta])*
+        $name:ident $(($($arg:ident: $type:ty),+))? => $answer:ty $ask:block
+    )*) => {
+        /// A read.
+        #[derive(Clone, Debug, PartialEq)]
+        pub enum Read {
+            $($(#[$doc])* $name $(($($type),+))?,)*
+        }
+
+        /// The results of the effects.
+        #[derive(Clone, Debug, PartialEq)]
+        #[allow(clippy::large_enum_variant, reason = "a few at a time, each moved once")]
+        pub enum Message {
+            $($(#[$doc])* $name(Result<$answer, Failure>),)*
+            /// Of the shared screens.
+            Shared(shared::Message),
+            /// The time has passed.
+            Paused,
+            /// The home.
+            Home(Result<v1::GetHomeResponse, Failure>),
+            /// The home as this machine keeps it.
+            LastHome(Option<Box<v1::GetHomeResponse>>),
+            /// The draft of this machine, if any.
+            KeptDraft(Result<Option<LocalDraft>, Failure>),
+            /// It is kept on this machine.
+            Kept(Result<(), Failure>),
+            /// The server does not take the draft yet; it is tried again.
+            DraftWaits(Failure),
+            /// The draft is saved on the server.
+            DraftSaved(Result<v1::SaveDraftResponse, Failure>),
+            /// The files on the disk.
+            LookedAt(Result<PickedFiles, Failure>),
+            /// The work queued on this machine, and not submitted.
+            Queued(Result<BTreeSet<AssignmentRef>, Failure>),
+            /// One was added or removed.
+            SshKeysChanged(Result<(), Failure>),
+            /// Queued work was deleted.
+            QueuedWithdrawn(Result<AssignmentRef, Failure>),
+            /// The progress of a submission.
+            Progress(Progress),
+            /// The end of a submission.
+            HandedIn {
+                /// Of which assignment.
+                place: AssignmentRef,
+                /// The end.
+                outcome: Result<HandedIn, Failure>,
+            },
+            /// The attempt that counts now.
+            Chosen(Result<v1::Counted, Failure>),
+            /// An attempt has begun, or was under way.
+            QuizStarted(Result<v1::StartQuizAttemptResponse, Failure>),
+            /// The answers of an attempt that this machine saved.
+            WaitingAnswers(Vec<Waiting>),
+            /// The cluster does not take an answer yet; it is tried again.
+            AnswerWaits(Failure),
+            /// An answer is kept.
+            AnswerSaved(Result<v1::SaveAnswerResponse, Failure>),
+            /// An attempt is handed in.
+            QuizFinished(Result<v1::QuizAttempt, Failure>),
+            /// A question to practise with.
+            Practised(Result<v1::PracticeQuestion, Failure>),
+            /// The result of an answer in practice.
+            PracticeAnswered(Result<v1::AnswerPracticeResponse, Failure>),
+            /// The path of a saved receipt.
+            ReceiptKept(Result<PathBuf, Failure>),
+            /// A team was joined or left.
+            SignedUp(Result<(), Failure>),
+            /// An upload was given up.
+            Withdrawn(Result<(), Failure>),
+        }
+
+        /// Runs a read.
+        pub(super) async fn answer($session: &Session, read: Read, $reply: &Reply<Student>) -> Message {
+            match read {
+                $(Read::$name $(($($arg),+))? => Message::$name(async { Ok::<$answer, Failure>($ask) }.await),)*
+            }
+        }
+    };
+}
+
+reads! {
+    session, reply;
+    /// A course with its syllabus.
+    Course(course: String) => v1::Course {
+        call(session, v1::GetCourseRequest { course }, reply).await?.course.unwrap_or_default()
+    }
+    /// The assignments of a course.
+    Assignments(course: String) => Vec<v1::Assignment> {
+        let request =
+            |page_token| v1::ListAssignmentsRequest { course: course.clone(), page_token, ..Default::default() };
+        all(session, request, reply).await?
+    }
+    /// An assignment, and the cluster time.
+    Assignment(place: AssignmentRef) => (v1::Assignment, i64) {
+        let request = v1::GetAssignmentRequest { course: place.course, assignment: place.assignment };
+        let response = call(session, request, reply).await?;
+        (response.assignment.unwrap_or_default(), response.now_ms)
+    }
+    /// The student's attempts, uploads and late-work requests.
+    Attempts(place: AssignmentRef) => Attempts {
+        told(attempts(session, place).await, reply).await?
+    }
+    /// The results of an attempt's automatic tests, if it has any. Attempt 0 is the latest.
+    Check(place: AssignmentRef, attempt: u32) => Option<v1::Check> {
+        let AssignmentRef { course, assignment } = place;
+        call(session, v1::GetCheckRequest { course, assignment, user: String::new(), attempt }, reply).await?.check
+    }
+    /// The student's grades in a course.
+    Grades(course: String) => Grades {
+        told(grades(session, course).await, reply).await?
+    }
+    /// The student's regrade requests in a course.
+    Regrades(course: String) => Vec<v1::Thread> {
+        let request = |page_token| v1::ListRegradesRequest { course: course.clone(), page_token, ..Default::default() };
+        all(session, request, reply).await?
+    }
+    /// The server's draft, if there is one.
+    ServerDraft(place: AssignmentRef) => Option<v1::DraftRevision> {
+        draft(session, place, None, reply).await?
+    }
+    /// The revisions of a draft, latest first.
+    DraftRevisions(place: AssignmentRef) => Vec<v1::DraftRevision> {
+        let request = |page_token| v1::ListDraftRevisionsRequest {
+            course: place.course.clone(),
+            assignment: place.assignment.clone(),
+            page_token,
+            ..Default::default()
+        };
+        all(session, request, reply).await?
+    }
+    /// A quiz, and the student's attempts.
+    Quiz(place: AssignmentRef) => v1::GetQuizResponse {
+        call(session, v1::GetQuizRequest { course: place.course, assignment: place.assignment }, reply).await?
+    }
+    /// A quiz attempt with its questions, and the cluster time.
+    QuizAttempt(place: AssignmentRef, attempt: u32) => (v1::QuizAttempt, i64) {
+        let AssignmentRef { course, assignment } = place;
+        let request = v1::GetQuizAttemptRequest { course, assignment, attempt, ..Default::default() };
+        let response = call(session, request, reply).await?;
+        (response.attempt.unwrap_or_default(), response.now_ms)
+    }
+    /// The student's mastery of each topic of a course, weakest first.
+    Mastery(course: String) => Vec<v1::TopicMastery> {
+        let request = |page_token| v1::ListMasteryRequest { course: course.clone(), page_token, ..Default::default() };
+        let mut topics = all(session, request, reply).await?;
+        weakest_first(&mut topics);
+        topics
+    }
+    /// The teams of a set.
+    Teams(course: String, set: String) => Teams {
+        told(teams(session, course, set).await, reply).await?
+    }
+    /// The student's ssh keys.
+    SshKeys => Vec<v1::SshKey> {
+        call(session, v1::ListSshKeysRequest {}, reply).await?.keys
+    }
+    /// The submissions that are queued on this machine.
+    Outbox(username: String) => Vec<Queued> {
+        queued::list(session, &username)?
+    }
+}
+
 /// The caller's attempts, and what is on its way.
-pub(super) async fn attempts(session: &Session, place: AssignmentRef) -> Result<Attempts, Error> {
+async fn attempts(session: &Session, place: AssignmentRef) -> Result<Attempts, Error> {
     let AssignmentRef { course, assignment } = place;
     let requests = pages::all(session, |page_token| v1::ListExtensionRequestsRequest {
         course: course.clone(),
@@ -46,7 +218,7 @@ pub(super) async fn attempts(session: &Session, place: AssignmentRef) -> Result<
 }
 
 /// A set with its teams.
-pub(super) async fn teams(session: &Session, course: String, set: String) -> Result<Teams, Error> {
+async fn teams(session: &Session, course: String, set: String) -> Result<Teams, Error> {
     let sets = session.call(v1::ListTeamSetsRequest { course: course.clone() }).await?.team_sets;
     let found = sets.into_iter().find(|known| known.name == set).unwrap_or_default();
     let request = |page_token| v1::ListTeamsRequest {
@@ -59,7 +231,7 @@ pub(super) async fn teams(session: &Session, course: String, set: String) -> Res
 }
 
 /// The caller's grades in a course.
-pub(super) async fn grades(session: &Session, course: String) -> Result<Grades, Error> {
+async fn grades(session: &Session, course: String) -> Result<Grades, Error> {
     let mut grades = Grades::default();
     let mut page_token = String::new();
     loop {

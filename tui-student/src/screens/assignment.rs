@@ -22,7 +22,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::actions::{ASK, ASSIGNMENT_SCOPE, CHOOSE, PICK_FILES, SWITCH, TEAM, WITHDRAW, WRITE};
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Attempts, Model};
 use crate::program::Student;
 use crate::screens::assignments::EVENTS;
@@ -94,8 +94,8 @@ impl AssignmentScreen {
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.assignment.ask(cx, Effect::Assignment(self.place.clone()));
-        self.attempts.ask(cx, Effect::Attempts(self.place.clone()));
+        self.assignment.ask(cx, Effect::Read(Read::Assignment(self.place.clone())));
+        self.attempts.ask(cx, Effect::Read(Read::Attempts(self.place.clone())));
     }
 
     /// Asks what automatic tests say, where there are some and there is work.
@@ -433,7 +433,7 @@ impl Screen<Student> for AssignmentScreen {
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
         match message {
             Message::Assignment(answer) => {
-                if let Ok((_, now_ms)) = &*answer {
+                if let Ok((_, now_ms)) = &answer {
                     cx.set_cluster_time(*now_ms);
                 }
                 if self.assignment.finish(request, answer.map(|(assignment, _)| assignment))
@@ -486,10 +486,10 @@ impl Screen<Student> for AssignmentScreen {
         self.arrange();
         // Each by itself: an answer to one that asked for the other again would go on for ever.
         if self.assignment.is_stale() {
-            self.assignment.ask(cx, Effect::Assignment(self.place.clone()));
+            self.assignment.ask(cx, Effect::Read(Read::Assignment(self.place.clone())));
         }
         if self.attempts.is_stale() {
-            self.attempts.ask(cx, Effect::Attempts(self.place.clone()));
+            self.attempts.ask(cx, Effect::Read(Read::Attempts(self.place.clone())));
         }
     }
 

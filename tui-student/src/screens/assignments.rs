@@ -14,7 +14,7 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use crate::actions::ASSIGNMENTS_SCOPE;
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
@@ -74,7 +74,7 @@ impl Listing<Student> for Assignments {
     }
 
     fn read(&self) -> Effect {
-        Effect::Assignments { course: self.course.clone() }
+        Effect::Read(Read::Assignments(self.course.clone()))
     }
 
     fn received(

@@ -6,7 +6,7 @@ use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::screen::Cx;
 
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::model::AssignmentRef;
 use crate::program::Student;
 
@@ -29,7 +29,7 @@ impl Checking {
 
     /// Asks for the check of an attempt; 0 for the latest.
     pub fn ask(&mut self, place: &AssignmentRef, attempt: u32, cx: &mut Cx<'_, Student>) {
-        self.check.ask(cx, Effect::Check(place.clone(), attempt));
+        self.check.ask(cx, Effect::Read(Read::Check(place.clone(), attempt)));
     }
 
     /// Tells whether nobody has asked for it yet.
@@ -48,7 +48,7 @@ impl Checking {
     ) -> bool {
         match message {
             Message::Check(answer) => {
-                if self.check.finish(request, *answer) && self.value().is_some_and(is_under_way) {
+                if self.check.finish(request, answer) && self.value().is_some_and(is_under_way) {
                     self.pause = Some(cx.request(Effect::Pause { ms: LOOK_MS }));
                 }
                 if self.check.is_stale() {

@@ -18,7 +18,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::actions::{GRADE_SCOPE, NEXT_FILE, REGRADE, TO_ASSIGNMENT};
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Attempts, Grades, Model};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
@@ -62,15 +62,15 @@ impl GradeScreen {
     }
 
     fn load_grades(&mut self, cx: &mut Cx<'_, Student>) {
-        self.grades.ask(cx, Effect::Grades { course: self.place.course.clone() });
+        self.grades.ask(cx, Effect::Read(Read::Grades(self.place.course.clone())));
     }
 
     fn load_requests(&mut self, cx: &mut Cx<'_, Student>) {
-        self.requests.ask(cx, Effect::Regrades { course: self.place.course.clone() });
+        self.requests.ask(cx, Effect::Read(Read::Regrades(self.place.course.clone())));
     }
 
     fn load_attempts(&mut self, cx: &mut Cx<'_, Student>) {
-        self.attempts.ask(cx, Effect::Attempts(self.place.clone()));
+        self.attempts.ask(cx, Effect::Read(Read::Attempts(self.place.clone())));
     }
 
     fn row(&self) -> Option<&v1::MyGrade> {

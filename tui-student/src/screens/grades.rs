@@ -20,7 +20,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::actions::{FORGET, GRADES_SCOPE, SUPPOSE};
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Grades, Model};
 use crate::program::Student;
 use crate::screens::grade::GradeScreen;
@@ -51,7 +51,7 @@ impl GradesTab {
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.list.ask(cx, Effect::Grades { course: self.course.clone() });
+        self.list.ask(cx, Effect::Read(Read::Grades(self.course.clone())));
     }
 
     fn open(&self, cx: &mut Cx<'_, Student>) {

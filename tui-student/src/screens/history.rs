@@ -11,7 +11,7 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use crate::actions::HISTORY_SCOPE;
-use crate::effects::{Effect, Message, Other};
+use crate::effects::{Effect, Message, Other, Read};
 use crate::model::{AssignmentRef, HandOver, Model};
 use crate::program::Student;
 use crate::screens::version::Version;
@@ -52,7 +52,7 @@ impl Listing<Student> for History {
     }
 
     fn read(&self) -> Effect {
-        Effect::DraftRevisions(self.place.clone())
+        Effect::Read(Read::DraftRevisions(self.place.clone()))
     }
 
     fn received(

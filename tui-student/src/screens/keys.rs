@@ -17,7 +17,7 @@ use ratatui::layout::{Margin, Rect};
 use ratatui::text::Line;
 
 use crate::actions::{ADD_KEY, ADD_KEY_SCOPE, KEYS_SCOPE, REMOVE_KEY};
-use crate::effects::{Effect, KeyChange, Message};
+use crate::effects::{Effect, KeyChange, Message, Read};
 use crate::model::Model;
 use crate::program::Student;
 
@@ -77,7 +77,7 @@ impl Listing<Student> for Keys {
     }
 
     fn read(&self) -> Effect {
-        Effect::SshKeys
+        Effect::Read(Read::SshKeys)
     }
 
     fn received(
@@ -92,7 +92,7 @@ impl Listing<Student> for Keys {
             Message::SshKeysChanged(result) => {
                 if self.removal.finish(request, result, cx).is_some() {
                     cx.toast(Tone::Good, "Key removed.");
-                    rows.ask(cx, Effect::SshKeys);
+                    rows.ask(cx, Effect::Read(Read::SshKeys));
                 }
             }
             _ => {}

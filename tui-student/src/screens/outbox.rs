@@ -15,7 +15,7 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use crate::actions::{OUTBOX_SCOPE, SEND_NOW, WITHDRAW_QUEUED};
-use crate::effects::{Effect, Message, Queued, QueuedState};
+use crate::effects::{Effect, Message, Queued, QueuedState, Read};
 use crate::model::Model;
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
@@ -63,7 +63,7 @@ impl Listing<Student> for OutboxListing {
     }
 
     fn read(&self) -> Effect {
-        Effect::Outbox { username: self.username.clone() }
+        Effect::Read(Read::Outbox(self.username.clone()))
     }
 
     fn disabled(&self, action: &Action, rows: &List<Queued>) -> Option<String> {

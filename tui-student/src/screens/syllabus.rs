@@ -14,7 +14,7 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use crate::actions::SYLLABUS_SCOPE;
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
 use crate::program::Student;
 
@@ -32,7 +32,7 @@ impl SyllabusScreen {
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.course.ask(cx, Effect::Course { course: self.slug.clone() });
+        self.course.ask(cx, Effect::Read(Read::Course(self.slug.clone())));
     }
 }
 
@@ -67,7 +67,7 @@ impl Screen<Student> for SyllabusScreen {
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
         let Message::Course(course) = message else { return };
-        if self.course.finish(request, *course)
+        if self.course.finish(request, course)
             && let Some(course) = self.course.value()
         {
             self.syllabus.set(&course.syllabus);

@@ -15,7 +15,7 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use crate::actions::{BEGIN_TEAM, LEAVE_TEAM, TEAM_SCOPE};
-use crate::effects::{Effect, Message, Teams};
+use crate::effects::{Effect, Message, Read, Teams};
 use crate::program::Student;
 
 /// Joining a team of a set, or leaving one's own.
@@ -98,7 +98,7 @@ impl Listing<Student> for TeamSignUp {
     }
 
     fn read(&self) -> Effect {
-        Effect::Teams { course: self.course.clone(), set: self.set.clone() }
+        Effect::Read(Read::Teams(self.course.clone(), self.set.clone()))
     }
 
     fn received(

@@ -6,7 +6,7 @@ use lectern_tui_kit::testkit::Harness;
 use super::server::{Mood, answer};
 use super::world::{assignments, late_policy};
 use super::{HOUR_MS, NOW_MS, open, place};
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::course::Course;
@@ -21,10 +21,10 @@ fn assignment(mine: v1::MySubmissionState) -> Harness<Student> {
 
 fn settle(harness: &mut Harness<Student>, mine: v1::MySubmissionState) {
     harness.settle(|effect| match effect {
-        Effect::Assignment(place) => {
+        Effect::Read(Read::Assignment(place)) => {
             let found = assignments().into_iter().find(|it| it.slug == place.assignment).expect("it is one of them");
             let found = v1::Assignment { mine: Some(mine), ..found };
-            Some(vec![Message::Assignment(Box::new(Ok((found, NOW_MS))))])
+            Some(vec![Message::Assignment(Ok((found, NOW_MS)))])
         }
         other => answer(Mood::Ready, other),
     });

@@ -13,7 +13,7 @@ use super::server::{Mood, answer, unreachable};
 use super::world::draft;
 use super::{open, place};
 use crate::drafts::{LOST_REVISION, LocalDraft};
-use crate::effects::{Effect, Message, Other};
+use crate::effects::{Effect, Message, Other, Read};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::draft::Draft;
@@ -221,7 +221,7 @@ fn a_newer_version_of_another_device_is_shown_where_nothing_was_typed_since() {
     let mut harness = open(Draft::new(place()));
     settle(&mut harness);
     harness.change(changed(v1::EventKind::Draft));
-    let asked = harness.take(|effect| matches!(effect, Effect::ServerDraft(_))).expect("it is asked for");
+    let asked = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("it is asked for");
     let newer = v1::DraftRevision { revision: 4, text: "From the other laptop.".into(), ..draft() };
     harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(newer)))]);
     harness.assert_shows("From the other laptop.");
@@ -235,7 +235,8 @@ fn what_is_saved_elsewhere_while_the_draft_is_being_read_is_read_too() {
     harness.change(changed(v1::EventKind::Draft));
     harness.change(changed(v1::EventKind::Draft));
     for (revision, text) in [(4, "Half of"), (5, "Half of it, and the rest.")] {
-        let asked = harness.take(|effect| matches!(effect, Effect::ServerDraft(_))).expect("it is asked for");
+        let asked =
+            harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("it is asked for");
         let newer = v1::DraftRevision { revision, text: text.into(), ..draft() };
         harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(newer)))]);
     }
@@ -247,7 +248,7 @@ fn a_letter_that_was_taken_back_does_not_return_with_an_answer_from_before_it_wa
     let mut harness = open(Draft::new(place()));
     settle(&mut harness);
     harness.change(changed(v1::EventKind::Draft));
-    let reading = harness.take(|effect| matches!(effect, Effect::ServerDraft(_))).expect("it is asked for");
+    let reading = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("it is asked for");
     harness.type_text("x");
     pause(&mut harness);
     let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("it is saved");
@@ -256,7 +257,8 @@ fn a_letter_that_was_taken_back_does_not_return_with_an_answer_from_before_it_wa
     let response = v1::SaveDraftResponse { saved: Some(saved.clone()), conflicting_revision: None };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
     harness.finish(&reading, vec![Message::ServerDraft(Ok(Some(draft())))]);
-    let again = harness.take(|effect| matches!(effect, Effect::ServerDraft(_))).expect("it is asked for once more");
+    let again =
+        harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("it is asked for once more");
     harness.finish(&again, vec![Message::ServerDraft(Ok(Some(saved)))]);
     harness.assert_hides("keep their order.x");
 }
@@ -266,7 +268,7 @@ fn what_another_device_saved_without_the_words_that_are_here_does_not_hide_them_
     let mut harness = open(Draft::new(place()));
     settle(&mut harness);
     harness.change(changed(v1::EventKind::Draft));
-    let asked = harness.take(|effect| matches!(effect, Effect::ServerDraft(_))).expect("it is asked for");
+    let asked = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("it is asked for");
     let apart = v1::DraftRevision { revision: 4, base_revision: 2, text: "Typed at the same time.".into(), ..draft() };
     harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(apart)))]);
     harness.assert_shows("Typed at the same time.");
@@ -344,7 +346,7 @@ fn the_person_s_own_editor_writes_into_the_draft() {
 fn edited_while_a_teammate_saved(text: &str) -> Harness<Student> {
     let newer = v1::DraftRevision { revision: 4, text: "From a teammate.".into(), ..draft() };
     let server = |effect: &Effect| match effect {
-        Effect::ServerDraft(_) => Some(vec![Message::ServerDraft(Ok(Some(newer.clone())))]),
+        Effect::Read(Read::ServerDraft(_)) => Some(vec![Message::ServerDraft(Ok(Some(newer.clone())))]),
         other => answer(Mood::Ready, other),
     };
     let mut harness = open(Draft::new(place()));

@@ -12,7 +12,7 @@ use super::server::{Mood, answer, unreachable};
 use super::submissions::in_time_and_late;
 use super::world::{announcements, threads};
 use super::{NOW_MS, courses, place, tutor};
-use crate::effects::{Effect, Message, Progress};
+use crate::effects::{Effect, Message, Progress, Read};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::home::Home;
@@ -109,7 +109,7 @@ fn another_attempt_is_made_to_count_after_a_question() {
     show("assignment_choice", |look| {
         let mut harness = Harness::with_look(model(), AssignmentScreen::new(place()), NOW_MS, look);
         harness.settle(|effect| match effect {
-            Effect::Attempts(_) => Some(vec![Message::Attempts(Ok(in_time_and_late()))]),
+            Effect::Read(Read::Attempts(_)) => Some(vec![Message::Attempts(Ok(in_time_and_late()))]),
             other => answer(Mood::Ready, other),
         });
         harness.keys("tab c");

@@ -14,7 +14,7 @@ use lectern_tui_kit::testkit::Harness;
 use super::server::{Mood, answer, unreachable};
 use super::world::check;
 use super::{open, place};
-use crate::effects::{Effect, Message, is_change};
+use crate::effects::{Effect, Message, Read, is_change};
 use crate::model::{AssignmentRef, Attempts};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
@@ -81,7 +81,8 @@ fn a_user_who_has_read_all_news_is_not_told_that_nothing_happened() {
 #[test]
 fn a_regrade_request_that_changed_while_it_was_on_its_way_is_shown_as_it_is() {
     let mut harness = open(GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
-    let asked = harness.take(|effect| matches!(effect, Effect::Regrades { .. })).expect("requests are asked for");
+    let asked =
+        harness.take(|effect| matches!(effect, Effect::Read(Read::Regrades(_)))).expect("requests are asked for");
     harness.change(changed(v1::EventKind::Thread));
     settle(&mut harness);
     harness.finish(&asked, vec![Message::Regrades(Ok(Vec::new()))]);
@@ -93,7 +94,7 @@ fn a_regrade_request_that_changed_while_it_was_on_its_way_is_shown_as_it_is() {
 fn comments_on_lines_are_read_with_the_grade() {
     let mut harness = open(GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
     harness.settle(|effect| match effect {
-        Effect::Attempts(_) => {
+        Effect::Read(Read::Attempts(_)) => {
             let comment = v1::LineComment { line: 3, text: "Why *60*?".into(), ..Default::default() };
             let graded = v1::Submission { attempt: 1, line_comments: vec![comment], ..Default::default() };
             Some(vec![Message::Attempts(Ok(Attempts { attempts: vec![graded], ..Default::default() }))])
@@ -348,16 +349,16 @@ fn what_is_found_while_typing_opens_itself_and_is_still_there_afterwards() {
 fn a_check_that_waits_is_looked_at_until_its_result_is_there() {
     let mut harness = open(AssignmentScreen::new(place()));
     let waiting = v1::Check { state: v1::CheckState::Waiting.into(), before: 3, ..Default::default() };
-    let told = |check: v1::Check| vec![Message::Check(Box::new(Ok(Some(check))))];
+    let told = |check: v1::Check| vec![Message::Check(Ok(Some(check)))];
     harness.settle(|effect| match effect {
-        Effect::Check(..) => Some(told(waiting.clone())),
+        Effect::Read(Read::Check(..)) => Some(told(waiting.clone())),
         other => answer(Mood::Ready, other),
     });
     harness.assert_shows("waits to be checked, 3 before it");
     let pause = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("it looks again");
     harness.finish(&pause, vec![Message::Paused]);
     harness.settle(|effect| match effect {
-        Effect::Check(..) => Some(told(check())),
+        Effect::Read(Read::Check(..)) => Some(told(check())),
         other => answer(Mood::Ready, other),
     });
     harness.assert_shows("2 of 3 points");

@@ -7,7 +7,7 @@ use super::flows::settle;
 use super::server::{Mood, answer, unreachable};
 use super::world::home;
 use super::{HOUR_MS, NOW_MS, open, place, quizzes};
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::program::Student;
 use crate::screens::home::Home;
 
@@ -59,7 +59,7 @@ fn a_quiz_that_is_under_way_says_how_much_time_is_left() {
 #[test]
 fn the_description_of_selected_work_is_asked_for_once_and_only_where_it_is_shown() {
     let asks = |harness: &Harness<Student>| {
-        harness.effects().filter(|effect| matches!(effect, Effect::Assignments { .. })).count()
+        harness.effects().filter(|effect| matches!(effect, Effect::Read(Read::Assignments(_)))).count()
     };
     let mut harness = open(Home::default());
     settle(&mut harness);
@@ -153,7 +153,7 @@ fn a_user_who_comes_back_from_a_quiz_is_told_how_it_stands_then() {
     harness.keys("esc");
     harness.settle(|effect| match effect {
         Effect::Home => Some(vec![Message::Home(Ok(found.clone()))]),
-        Effect::Quiz(_) => {
+        Effect::Read(Read::Quiz(_)) => {
             let mut quiz = quizzes::quiz();
             quiz.attempts[1].questions_answered = 3;
             Some(vec![Message::Quiz(Ok(quiz))])

@@ -20,7 +20,7 @@ use lectern_tui_kit::theme::ThemeName;
 use super::server::{MOODS, Mood, answer};
 use super::world::{assignments, check, grades, library, marks, rubric, submission};
 use super::{DAY_MS, NOW_MS, docs, place, quizzes};
-use crate::effects::{Effect, Message, Other, Progress};
+use crate::effects::{Effect, Message, Other, Progress, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
@@ -127,7 +127,7 @@ fn what_automatic_tests_say_is_read_with_the_assignment() {
     let checked = |look| {
         let mut harness = Harness::with_look(model(), AssignmentScreen::new(place()), NOW_MS, look);
         harness.settle(|effect| match effect {
-            Effect::Check(..) => Some(vec![Message::Check(Box::new(Ok(Some(check()))))]),
+            Effect::Read(Read::Check(..)) => Some(vec![Message::Check(Ok(Some(check())))]),
             other => answer(Mood::Ready, other),
         });
         harness
@@ -164,7 +164,7 @@ fn a_quiz_is_readable_in_each_state() {
 fn untimed(look: RenderContext, lock_at_ms: Option<i64>) -> Harness<Student> {
     let mut harness = Harness::with_look(model(), QuizScreen::new(quizzes::place()), NOW_MS, look);
     harness.settle(|effect| match effect {
-        Effect::Quiz(_) => {
+        Effect::Read(Read::Quiz(_)) => {
             let timed = quizzes::quiz().quiz.unwrap_or_default();
             let quiz = Some(v1::Quiz { time_limit_seconds: 0, lock_at_ms, ..timed });
             Some(vec![Message::Quiz(Ok(v1::GetQuizResponse { quiz, now_ms: NOW_MS, ..Default::default() }))])
@@ -206,9 +206,9 @@ fn a_rubric_is_read_with_the_assignment_and_its_marks_with_the_grade() {
     show("assignment_rubric", |look| {
         let mut harness = Harness::with_look(model(), AssignmentScreen::new(place()), NOW_MS, look);
         harness.settle(|effect| match effect {
-            Effect::Assignment(_) => {
+            Effect::Read(Read::Assignment(_)) => {
                 let judged = v1::Assignment { rubric: Some(rubric()), ..assignments().remove(2) };
-                Some(vec![Message::Assignment(Box::new(Ok((judged, NOW_MS))))])
+                Some(vec![Message::Assignment(Ok((judged, NOW_MS)))])
             }
             other => answer(Mood::Ready, other),
         });
@@ -219,7 +219,7 @@ fn a_rubric_is_read_with_the_assignment_and_its_marks_with_the_grade() {
         let mut harness =
             Harness::with_look(model(), GradeScreen::new(AssignmentRef::new("cs101", "hw0")), NOW_MS, look);
         harness.settle(|effect| match effect {
-            Effect::Grades { .. } => {
+            Effect::Read(Read::Grades(_)) => {
                 let mut grades = grades();
                 grades.rows[0].grade.as_mut().expect("it is graded").marks = marks();
                 Some(vec![Message::Grades(Ok(grades))])

@@ -13,7 +13,7 @@ use super::flows::changed;
 use super::server::{Mood, answer};
 use super::{HOUR_MS, NOW_MS, open};
 use crate::answers::{ToSend, Waiting};
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::model::AssignmentRef;
 use crate::program::Student;
 use crate::screens::home::Home;
@@ -372,19 +372,23 @@ fn another_window_is_not_overwritten_and_what_was_given_here_is_told() {
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("another window") };
     harness.finish(&asked, vec![Message::AnswerSaved(Err(stale))]);
     assert!(harness.screen().contains("Your answer was: 1"), "{}", harness.screen());
-    assert!(harness.take(|effect| matches!(effect, Effect::QuizAttempt { .. })).is_some(), "it asks what is there");
+    assert!(
+        harness.take(|effect| matches!(effect, Effect::Read(Read::QuizAttempt(..)))).is_some(),
+        "it asks what is there"
+    );
 }
 
 #[test]
 fn an_answer_that_is_kept_while_the_attempt_is_read_again_stays() {
     let mut harness = taking();
     harness.change(changed(v1::EventKind::Quiz));
-    let reading = harness.take(|effect| matches!(effect, Effect::QuizAttempt { .. })).expect("it is read again");
+    let reading =
+        harness.take(|effect| matches!(effect, Effect::Read(Read::QuizAttempt(..)))).expect("it is read again");
     harness.keys("1");
     let save = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("it is kept as it is given");
     harness.finish(&save, vec![Message::AnswerSaved(Ok(saved(1)))]);
     // An older answer of the cluster arrives last.
-    harness.finish(&reading, vec![Message::QuizAttempt(Box::new(Ok((attempt(2), NOW_MS))))]);
+    harness.finish(&reading, vec![Message::QuizAttempt(Ok((attempt(2), NOW_MS)))]);
     harness.assert_shows("1 (•) never");
     harness.keys("2");
     assert_eq!(saves(&mut harness), [(1, chosen(&[2]), 2)]);
@@ -394,7 +398,7 @@ fn an_answer_that_is_kept_while_the_attempt_is_read_again_stays() {
 fn more_time_is_asked_for_also_while_an_answer_is_on_its_way() {
     let (mut harness, _on_its_way) = answering();
     harness.change(changed(v1::EventKind::Assignment));
-    assert!(harness.take(|effect| matches!(effect, Effect::QuizAttempt { .. })).is_some());
+    assert!(harness.take(|effect| matches!(effect, Effect::Read(Read::QuizAttempt(..)))).is_some());
 }
 
 #[test]
@@ -419,7 +423,9 @@ fn a_user_who_left_before_a_quiz_began_is_told_that_its_time_runs() {
 fn an_attempt_begins_after_a_question_and_not_with_the_key_that_opened_the_quiz() {
     let mut harness = open(QuizScreen::new(place()));
     harness.settle(|effect| match effect {
-        Effect::Quiz(_) => Some(vec![Message::Quiz(Ok(v1::GetQuizResponse { attempts: Vec::new(), ..quiz() }))]),
+        Effect::Read(Read::Quiz(_)) => {
+            Some(vec![Message::Quiz(Ok(v1::GetQuizResponse { attempts: Vec::new(), ..quiz() }))])
+        }
         other => answer(Mood::Ready, other),
     });
     let begins = |effect: &Effect| matches!(effect, Effect::StartQuiz { .. });
@@ -436,7 +442,7 @@ fn allowed_once(attempts: &[v1::QuizAttempt]) -> Harness<Student> {
     let once = quiz().quiz.map(|quiz| v1::Quiz { allowed_attempts: 1, ..quiz });
     let found = v1::GetQuizResponse { quiz: once, attempts: attempts.to_vec(), now_ms: NOW_MS };
     harness.settle(|effect| match effect {
-        Effect::Quiz(_) => Some(vec![Message::Quiz(Ok(found.clone()))]),
+        Effect::Read(Read::Quiz(_)) => Some(vec![Message::Quiz(Ok(found.clone()))]),
         other => answer(Mood::Ready, other),
     });
     harness.keys("b");
@@ -465,7 +471,7 @@ fn the_attempt_under_way_is_gone_on_with() {
 fn with_an_essay(number: u32) -> Harness<Student> {
     let mut harness = open(Take::new(place(), number));
     harness.settle(|effect| match effect {
-        Effect::QuizAttempt { attempt: number, .. } => {
+        Effect::Read(Read::QuizAttempt(_, number)) => {
             let mut attempt = attempt(*number);
             let essay = &mut attempt.questions[2];
             essay.set_kind(ItemKind::Essay);
@@ -474,7 +480,7 @@ fn with_an_essay(number: u32) -> Harness<Student> {
                 essay.result = Some(v1::QuestionResult { waits: true, ..Default::default() });
                 (attempt.score, attempt.waits_for_marking) = (None, 1);
             }
-            Some(vec![Message::QuizAttempt(Box::new(Ok((attempt, NOW_MS))))])
+            Some(vec![Message::QuizAttempt(Ok((attempt, NOW_MS)))])
         }
         effect => answer(Mood::Ready, effect),
     });

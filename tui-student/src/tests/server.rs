@@ -11,7 +11,7 @@ use super::world::{
     home, library, look, pages, regrades, revisions, submission, teams, threads, tokens, user,
 };
 use super::{NOW_MS, practice, quizzes};
-use crate::effects::{Effect, HandedIn, Message, Queued, QueuedState, Stored};
+use crate::effects::{Effect, HandedIn, Message, Queued, QueuedState, Read, Stored};
 use crate::model::AssignmentRef;
 
 /// The way in which it answers.
@@ -71,55 +71,57 @@ fn messages(mood: Mood, effect: &Effect) -> Vec<Message> {
     let message = match effect {
         Effect::Shared(effect) => return shared_messages(mood, effect),
         Effect::Home => Message::Home(value(mood, home).map(|home| v1::GetHomeResponse { now_ms: NOW_MS, ..home })),
-        Effect::Course { .. } => Message::Course(Box::new(value(mood, course))),
-        Effect::Assignments { .. } => Message::Assignments(value(mood, assignments)),
-        Effect::Assignment(place) => {
+        Effect::Read(Read::Course(_)) => Message::Course(value(mood, course)),
+        Effect::Read(Read::Assignments(_)) => Message::Assignments(value(mood, assignments)),
+        Effect::Read(Read::Assignment(place)) => {
             let found = assignments().into_iter().find(|it| it.slug == place.assignment).unwrap_or_default();
             let bare = v1::Assignment { settings: Some(bare_settings()), attachments: Vec::new(), ..found.clone() };
             let answer = match mood {
                 Mood::Empty => Ok((bare, NOW_MS)),
                 mood => value(mood, || (found, NOW_MS)),
             };
-            Message::Assignment(Box::new(answer))
+            Message::Assignment(answer)
         }
-        Effect::Attempts(_) => Message::Attempts(value(mood, attempts)),
-        Effect::Check(..) => Message::Check(Box::new(value(mood, || None))),
-        Effect::Grades { .. } => Message::Grades(value(mood, grades)),
-        Effect::Regrades { .. } => Message::Regrades(value(mood, regrades)),
+        Effect::Read(Read::Attempts(_)) => Message::Attempts(value(mood, attempts)),
+        Effect::Read(Read::Check(..)) => Message::Check(value(mood, || None)),
+        Effect::Read(Read::Grades(_)) => Message::Grades(value(mood, grades)),
+        Effect::Read(Read::Regrades(_)) => Message::Regrades(value(mood, regrades)),
         Effect::OpenDraft { .. } => {
             return vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(value(mood, || Some(draft())))];
         }
-        Effect::DraftRevisions(_) => Message::DraftRevisions(value(mood, revisions)),
-        Effect::ServerDraft(_) | Effect::OtherDraft(..) => Message::ServerDraft(value(mood, || Some(draft()))),
+        Effect::Read(Read::DraftRevisions(_)) => Message::DraftRevisions(value(mood, revisions)),
+        Effect::Read(Read::ServerDraft(_)) | Effect::OtherDraft(..) => {
+            Message::ServerDraft(value(mood, || Some(draft())))
+        }
         Effect::SaveDraft { text, base, .. } => Message::DraftSaved(saved(mood, text, *base)),
         Effect::HandIn(offer) => {
             let outcome = value(mood, submission).map(|made| HandedIn::Submission(Box::new(stored(made))));
             Message::HandedIn { place: offer.place.clone(), outcome }
         }
         Effect::SendQueued { .. } => Message::Queued(Ok(BTreeSet::new())),
-        Effect::Outbox { .. } => Message::Outbox(value(mood, queued)),
+        Effect::Read(Read::Outbox(_)) => Message::Outbox(value(mood, queued)),
         Effect::SendFromOutbox { place, .. } => {
             let outcome = value(mood, submission).map(|made| HandedIn::Submission(Box::new(stored(made))));
             Message::HandedIn { place: place.clone(), outcome }
         }
         Effect::WithdrawQueued { .. } => Message::QueuedWithdrawn(value(mood, || AssignmentRef::new("cs101", "hw2"))),
-        Effect::SshKeys => {
+        Effect::Read(Read::SshKeys) => {
             Message::SshKeys(value(mood, || vec![v1::SshKey { name: "laptop".into(), ..Default::default() }]))
         }
         Effect::ChangeSshKeys { .. } => Message::SshKeysChanged(value(mood, || ())),
         Effect::Choose { attempt, .. } => Message::Chosen(value(mood, || chosen(*attempt))),
-        Effect::Quiz(_) => Message::Quiz(value(mood, quizzes::quiz)),
+        Effect::Read(Read::Quiz(_)) => Message::Quiz(value(mood, quizzes::quiz)),
         Effect::StartQuiz { .. } => Message::QuizStarted(value(mood, || quizzes::begun(NOW_MS))),
-        Effect::QuizAttempt { attempt, .. } => {
-            Message::QuizAttempt(Box::new(value(mood, || (quizzes::attempt(*attempt), NOW_MS))))
+        Effect::Read(Read::QuizAttempt(_, attempt)) => {
+            Message::QuizAttempt(value(mood, || (quizzes::attempt(*attempt), NOW_MS)))
         }
         Effect::SaveAnswer { base, .. } => Message::AnswerSaved(value(mood, || quizzes::saved(*base))),
         Effect::FinishQuiz { attempt, .. } => Message::QuizFinished(value(mood, || quizzes::attempt(*attempt))),
-        Effect::Mastery { .. } => Message::Mastery(value(mood, practice::topics)),
+        Effect::Read(Read::Mastery(_)) => Message::Mastery(value(mood, practice::topics)),
         Effect::Practise { .. } => Message::Practised(value(mood, practice::question)),
         Effect::AnswerPractice { answer, .. } => Message::PracticeAnswered(value(mood, || practice::answered(answer))),
         Effect::KeepReceipt { .. } => Message::ReceiptKept(value(mood, || "/state/receipts/hw2-3.receipt".into())),
-        Effect::Teams { .. } => Message::Teams(value(mood, teams)),
+        Effect::Read(Read::Teams(..)) => Message::Teams(value(mood, teams)),
         Effect::SignUp { .. } => Message::SignedUp(value(mood, || ())),
         Effect::Withdraw { .. } => Message::Withdrawn(value(mood, || ())),
         Effect::KeepDraft(..)

@@ -16,7 +16,7 @@ use super::server::{Mood, answer, stored, unreachable};
 use super::world::{draft, submission};
 use super::{open, place};
 use crate::drafts::LocalDraft;
-use crate::effects::{Effect, HandedIn, Message, Picked, PickedFiles, Progress, Stored};
+use crate::effects::{Effect, HandedIn, Message, Picked, PickedFiles, Progress, Read, Stored};
 use crate::model::Attempts;
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
@@ -47,7 +47,7 @@ fn handed_in() -> (Harness<Student>, Issued<Student>) {
 fn the_attempt_that_counts_is_marked_and_another_is_chosen_after_a_question() {
     let mut harness = open(AssignmentScreen::new(place()));
     harness.settle(|effect| match effect {
-        Effect::Attempts(_) => Some(vec![Message::Attempts(Ok(in_time_and_late()))]),
+        Effect::Read(Read::Attempts(_)) => Some(vec![Message::Attempts(Ok(in_time_and_late()))]),
         other => answer(Mood::Ready, other),
     });
     harness.assert_shows("on time, counts");
@@ -71,7 +71,7 @@ fn locked_attempt_cannot_be_chosen() {
     attempts.counted.locked = true;
     let mut harness = open(AssignmentScreen::new(place()));
     harness.settle(|effect| match effect {
-        Effect::Attempts(_) => Some(vec![Message::Attempts(Ok(attempts.clone()))]),
+        Effect::Read(Read::Attempts(_)) => Some(vec![Message::Attempts(Ok(attempts.clone()))]),
         other => answer(Mood::Ready, other),
     });
     harness.keys("tab c");

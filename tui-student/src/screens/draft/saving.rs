@@ -8,7 +8,7 @@ use lectern_tui_kit::text;
 
 use super::{Draft, Early};
 use crate::drafts::{LOST_REVISION, LocalDraft};
-use crate::effects::{Effect, Other};
+use crate::effects::{Effect, Other, Read};
 use crate::program::Student;
 
 /// The pause after a change before the draft is saved on the server, with everything typed since.
@@ -114,7 +114,7 @@ impl Draft {
     pub(super) fn read_server(&mut self, cx: &mut Cx<'_, Student>) {
         self.remote.again = self.remote.reading.is_some() || self.remote.saving.is_some();
         if !self.remote.again {
-            self.remote.reading = Some(cx.request(Effect::ServerDraft(self.place.clone())));
+            self.remote.reading = Some(cx.request(Effect::Read(Read::ServerDraft(self.place.clone()))));
         }
     }
 

@@ -33,7 +33,7 @@ use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
 use crate::actions::{HOME_SCOPE, NEXT_SECTION, OUTBOX, PREVIOUS_SECTION, SIGN_OUT, SSH_KEYS};
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
@@ -141,7 +141,7 @@ impl Home {
         };
         let (place, course) = (task.place(), task.item.course_slug.clone());
         if cx.model.assignment(&place).is_none() && self.looked_up.insert(course.clone()) {
-            cx.request(Effect::Assignments { course });
+            cx.request(Effect::Read(Read::Assignments(course)));
         }
     }
 
@@ -149,7 +149,7 @@ impl Home {
     fn look_at_quizzes(&self, cx: &mut Cx<'_, Student>) {
         let running = self.due.rows().iter().filter(|task| task.item.under_way && task.attempt.is_none());
         for task in running {
-            cx.request(Effect::Quiz(task.place()));
+            cx.request(Effect::Read(Read::Quiz(task.place())));
         }
     }
 

@@ -16,7 +16,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::actions::{MASTERY_SCOPE, PRACTISE_ANY};
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::program::Student;
 
 pub use ask::Ask;
@@ -58,7 +58,7 @@ impl Listing<Student> for Mastery {
     }
 
     fn read(&self) -> Effect {
-        Effect::Mastery { course: self.course.clone() }
+        Effect::Read(Read::Mastery(self.course.clone()))
     }
 
     fn received(

@@ -24,7 +24,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::actions::{BEGIN, QUIZ_SCOPE};
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::header;
@@ -57,7 +57,7 @@ impl QuizScreen {
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.quiz.ask(cx, Effect::Quiz(self.place.clone()));
+        self.quiz.ask(cx, Effect::Read(Read::Quiz(self.place.clone())));
     }
 
     fn quiz(&self) -> Option<&v1::Quiz> {

@@ -25,7 +25,7 @@ use super::sheet::{Came, SaveState, Sheet, is_answer, is_open, is_typed, is_whol
 use super::view;
 use crate::actions::{CLEAR_ANSWER, FINISH, NEXT_QUESTION, OPTIONS, PICK, PREVIOUS_QUESTION, TAKE_SCOPE};
 use crate::answers::ToSend;
-use crate::effects::{Effect, Message};
+use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 
@@ -76,7 +76,7 @@ impl Take {
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.attempt.ask(cx, Effect::QuizAttempt { place: self.place.clone(), attempt: self.number });
+        self.attempt.ask(cx, Effect::Read(Read::QuizAttempt(self.place.clone(), self.number)));
     }
 
     pub(super) fn question(&self) -> Option<&v1::Question> {
@@ -375,7 +375,7 @@ impl Screen<Student> for Take {
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
         match message {
             Message::QuizAttempt(answer) => {
-                if let Ok((_, now_ms)) = &*answer {
+                if let Ok((_, now_ms)) = &answer {
                     cx.set_cluster_time(*now_ms);
                 }
                 let known = self.attempt.value().map(|attempt| attempt.questions.as_slice()).unwrap_or_default();
