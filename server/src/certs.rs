@@ -6,8 +6,8 @@ use clap::{Args, Subcommand};
 use lectern_certs::{Authority, CertsError, Issued, Term};
 use lectern_tls::Name;
 
-use crate::cli::Problem;
 use crate::init::Genesis;
+use crate::subcommand::Problem;
 
 const CA_DAYS: u32 = 3_650;
 const NODE_DAYS: u32 = 365;

@@ -3,7 +3,6 @@
 mod help;
 
 use std::collections::BTreeMap;
-use std::error::Error;
 use std::io::{self, IsTerminal as _, Write};
 use std::net::SocketAddr;
 use std::os::unix::fs::OpenOptionsExt as _;
@@ -29,6 +28,7 @@ use crate::recover::Survivor;
 use crate::services::{self, ServeOptions};
 use crate::sign_in::SignIn;
 use crate::store::{DataDir, DataDirError, SCRATCH, SEARCH};
+use crate::subcommand::{Problem, Unconfirmed, WrongUsage, say};
 use crate::tls::Tls;
 use crate::{fatal, logging, metrics, node};
 
@@ -186,19 +186,6 @@ struct CheckConfig {
     #[arg(long, value_name = "FILE", default_value = "server.toml")]
     config: PathBuf,
 }
-
-/// The error of a failed command, printed on standard error.
-pub type Problem = Box<dyn Error + Send + Sync>;
-
-/// The command line asks for nothing that can be done: exit code 2, as for what the parser refuses.
-#[derive(Debug, thiserror::Error)]
-#[error("{0}")]
-pub struct WrongUsage(pub String);
-
-/// A backup was made, and something acknowledged may be missing in it: exit code 3.
-#[derive(Debug, thiserror::Error)]
-#[error("{0}")]
-pub struct Unconfirmed(pub String);
 
 /// With which code a command ends that failed.
 pub fn exit_code(problem: &Problem) -> u8 {
@@ -473,12 +460,6 @@ async fn bind(key: &str, address: SocketAddr) -> Result<TcpListener, Problem> {
 
 fn usage(problem: &str, command: &str) -> Result<(), Problem> {
     Err(WrongUsage(format!("{problem}\nFor more, see `lectern-server {command} --help`")).into())
-}
-
-/// A line on standard output.
-pub(crate) fn say(text: &str) -> Result<(), Problem> {
-    writeln!(io::stdout(), "{text}")?;
-    Ok(())
 }
 
 #[cfg(test)]

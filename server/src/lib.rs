@@ -30,6 +30,7 @@ pub mod recover;
 pub mod services;
 mod sign_in;
 pub mod store;
+pub mod subcommand;
 mod throttle;
 pub mod tls;
 pub mod wall_clock;

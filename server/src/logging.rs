@@ -15,8 +15,8 @@ use tracing_subscriber::layer::{Context, Filter, SubscriberExt as _};
 use tracing_subscriber::util::SubscriberInitExt as _;
 use tracing_subscriber::{EnvFilter, Layer, Registry};
 
-use crate::cli::Problem;
 use crate::config::{Log, LogFormat};
+use crate::subcommand::Problem;
 
 /// The environment variable that says what is logged, before the configuration does.
 pub const FILTER_VARIABLE: &str = "LECTERN_LOG";

@@ -9,8 +9,8 @@ use lectern_identity::{
 };
 use lectern_lms::identities;
 
-use crate::cli::{Problem, say};
 use crate::config::Config;
+use crate::subcommand::{Problem, say};
 
 /// The port to which the provider sends the browser in a check. Nothing listens there.
 const UNUSED_PORT: u16 = 47_600;

@@ -7,7 +7,7 @@ use lectern_cli::{Error, Result, Session, json as shared, text};
 use lectern_proto::v1::{self, Membership};
 use serde_json::{Value, json};
 
-use crate::orders::told;
+use crate::orders::{sentence, told};
 
 /// Prints the members.
 pub async fn list(session: &Session) -> Result<()> {
@@ -33,12 +33,6 @@ pub fn health(member: &v1::Member, leads: bool) -> &'static str {
 pub fn standing(member: &v1::Member) -> String {
     let word = standing_word(member.standing());
     if member.drained { format!("{word}, drained") } else { word.into() }
-}
-
-/// A sentence of a node as a person reads it: with a capital, and a full stop.
-pub fn sentence(words: &str) -> String {
-    let mut letters = words.trim_end_matches('.').chars();
-    letters.next().map_or_else(String::new, |first| format!("{}{}.", first.to_uppercase(), letters.as_str()))
 }
 
 fn node_of(cluster: &Cluster, member: &v1::Member) -> Member {

@@ -10,7 +10,6 @@ use lectern_proto::v1::MemberStanding;
 use serde_json::json;
 
 use crate::cli::{Belongs, OrderArgs, WaitArg};
-use crate::members::sentence;
 use crate::node_command::NodeCommand;
 
 /// Between two looks at what becomes of an order.
@@ -168,6 +167,12 @@ fn not_yet(node: u64, patience: Duration, cluster: &Cluster) -> Error {
         Some(member) if member.next.is_empty() => not_yet(String::new()),
         Some(member) => not_yet(format!(": node {node} {}", text::clean(&member.next))),
     }
+}
+
+/// A sentence of a node as a person reads it: with a capital, and a full stop.
+pub fn sentence(words: &str) -> String {
+    let mut letters = words.trim_end_matches('.').chars();
+    letters.next().map_or_else(String::new, |first| format!("{}{}.", first.to_uppercase(), letters.as_str()))
 }
 
 #[cfg(test)]

@@ -4,8 +4,7 @@ use lectern_cli::{Result, Session, text};
 use lectern_proto::v1::{ClusterTime, CorrectTimeRequest};
 use serde_json::json;
 
-use crate::members::sentence;
-use crate::orders::{agree, told};
+use crate::orders::{agree, sentence, told};
 
 /// A difference that is worth a line.
 const SHOWN_MS: u64 = 1_000;

@@ -7,8 +7,17 @@ use rcgen::{BasicConstraints, CertificateParams, DistinguishedName, DnType, IsCa
 use time::{Duration, OffsetDateTime};
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
+use crate::CertsError;
 use crate::files::{self, PUBLIC, SECRET};
-use crate::{CertsError, Issued};
+
+/// The files of a new certificate.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Issued {
+    /// The certificate with its chain.
+    pub certificate: PathBuf,
+    /// Its key.
+    pub key: PathBuf,
+}
 
 /// Certificates are good from a little before they are made: clocks differ.
 const BACKDATED: Duration = Duration::hours(1);

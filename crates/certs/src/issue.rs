@@ -1,13 +1,13 @@
 //! Certificates of nodes, operators, tutors and collectors.
 
 use std::net::IpAddr;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use lectern_tls::{Name, is_operator_name, read_certificates};
 use rcgen::{CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, KeyPair, KeyUsagePurpose, SanType};
 use x509_parser::prelude::{FromDer as _, GeneralName, X509Certificate};
 
-use crate::{Authority, CertsError, Term};
+use crate::{Authority, CertsError, Issued, Term};
 
 /// Returns whether it is an IP address, or can be a name in DNS.
 fn is_host(text: &str) -> bool {
@@ -43,15 +43,6 @@ fn require_name(name: &str, of: &str) -> Result<(), CertsError> {
     }
     let message = format!("{name:?} is not a name for {of}; use at most 40 letters, digits, '-', '_' and '.'");
     Err(CertsError::Request(message))
-}
-
-/// The files of a new certificate.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Issued {
-    /// The certificate with its chain.
-    pub certificate: PathBuf,
-    /// Its key.
-    pub key: PathBuf,
 }
 
 impl Authority {

@@ -24,6 +24,5 @@ mod error;
 mod files;
 mod issue;
 
-pub use authority::{Authority, Term};
+pub use authority::{Authority, Issued, Term};
 pub use error::CertsError;
-pub use issue::Issued;

@@ -1,7 +1,8 @@
-//! Exact values as text: times, points, digests.
+//! Exact values as text: times, points, digests, states.
 
 use jiff::Timestamp;
 use lectern_grading::{Percent, points::POINT};
+use lectern_proto::v1;
 
 /// More points than any course gives.
 const MOST_POINTS: i64 = 1_000_000_000 * POINT;
@@ -46,6 +47,16 @@ pub fn percent(hundredths: Option<i64>) -> String {
 /// Writes a percentage as [`parse_percent`] reads it: `60`, `87.5`.
 pub fn percent_number(hundredths: i64) -> String {
     points(hundredths * (POINT / 100))
+}
+
+/// Names the state of a regrade request.
+pub fn regrade_state(regrade: &v1::Regrade) -> &'static str {
+    match regrade.outcome() {
+        v1::RegradeOutcome::Unspecified => "open",
+        v1::RegradeOutcome::Granted => "granted",
+        v1::RegradeOutcome::Denied => "denied",
+        v1::RegradeOutcome::Withdrawn => "withdrawn",
+    }
 }
 
 #[cfg(test)]

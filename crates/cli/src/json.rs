@@ -1,12 +1,13 @@
 //! The contract's messages as JSON for scripts. Times are RFC 3339 in UTC, scores are decimal strings, digests are
 //! lower-case hexadecimal, and states have names.
 
+use lectern_items::scoring_name;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use lectern_grading::Percent;
 
-use crate::format::{hex, points, rfc3339};
+use crate::format::{hex, points, regrade_state, rfc3339};
 
 /// Writes a time; `null` if absent.
 pub fn time(ms: Option<i64>) -> Value {
@@ -193,7 +194,7 @@ pub fn assignment(assignment: &v1::Assignment) -> Value {
         "anonymous_grading": settings.anonymous_grading, "names_hidden": assignment.names_hidden,
         "tutor_ceiling": tutor_ceiling(&settings),
         "content_hidden": assignment.content_hidden, "has_rubric": assignment.has_rubric, "has_checker": assignment.has_checker,
-        "rubric": assignment.rubric.as_ref().map(crate::rubric::to_json), "mine": assignment.mine.as_ref().map(my_state),
+        "rubric": assignment.rubric.as_ref().map(rubric), "mine": assignment.mine.as_ref().map(my_state),
         "team_set": assignment.team_set, "team": assignment.team.as_ref().map(team), "topics": settings.topics,
         "counts": assignment.counts.as_ref().map(|counts| json!({
             "students": counts.students, "submitted": counts.submitted, "graded": counts.graded,
@@ -223,7 +224,7 @@ pub fn grade(grade: Option<&v1::Grade>) -> Value {
         "posted": grade.posted, "posted_at": time(grade.posted_at_ms), "attempt": grade.attempt,
         "grade_matches_current_submission": grade.grade_matches_current_submission, "revision": grade.revision,
         "automatic": grade.automatic, "by_checker": grade.by_checker, "late_waived": grade.late_waived, "adjustment": points(grade.adjustment),
-        "marks": crate::rubric::marks_to_json(&grade.marks),
+        "marks": marks(&grade.marks),
         "feedback_files": files(&grade.feedback_files),
     })
 }
@@ -441,7 +442,7 @@ pub fn thread(thread: &v1::Thread) -> Value {
         "created_at": rfc3339(thread.created_at_ms), "updated_at": rfc3339(thread.updated_at_ms),
         "messages": thread.message_count, "unread": thread.unread_count,
         "asked_of": name(thread.asked_of().as_str_name(), "ASKED_OF"), "held_answers": thread.held_answers,
-        "regrade": thread.regrade.as_ref().map(crate::regrade::to_json), "published": thread.published,
+        "regrade": thread.regrade.as_ref().map(regrade), "published": thread.published,
     })
 }
 
@@ -570,5 +571,44 @@ pub fn event(event: &v1::WatchEvent) -> Value {
     json!({
         "index": event.index, "kind": name(event.kind().as_str_name(), "EVENT_KIND"), "course_id": event.course_id,
         "id": event.id, "at": rfc3339(event.at_ms),
+    })
+}
+
+/// Writes a rubric for scripts.
+pub fn rubric(rubric: &v1::Rubric) -> Value {
+    let level = |it: &v1::RatingLevel| json!({ "key": it.key, "title": it.title, "description": it.description, "points": points(it.points) });
+    let criterion = |it: &v1::Criterion| {
+        json!({
+            "key": it.key, "title": it.title, "description": it.description, "points": points(it.points),
+            "scoring": scoring_name(it.scoring()), "extra": it.extra, "levels": it.levels.iter().map(level).collect::<Value>(),
+        })
+    };
+    json!({
+        "course": rubric.course_slug, "assignment": rubric.assignment_slug, "revision": rubric.revision,
+        "points_possible": points(rubric.points_possible), "criteria": rubric.criteria.iter().map(criterion).collect::<Value>(),
+    })
+}
+
+/// Writes rubric scores for scripts.
+pub fn marks(marks: &[v1::CriterionMark]) -> Value {
+    let mark = |it: &v1::CriterionMark| {
+        json!({
+            "criterion": it.criterion, "levels": it.levels, "points": points(it.points), "by_hand": it.by_hand,
+            "comment": it.comment, "grader": person(it.grader.as_ref()), "marked_at": rfc3339(it.marked_at_ms),
+            "revision": it.revision, "cleared": it.cleared,
+        })
+    };
+    marks.iter().map(mark).collect()
+}
+
+/// Writes a regrade request for scripts.
+pub fn regrade(regrade: &v1::Regrade) -> Value {
+    json!({
+        "state": name(regrade.state().as_str_name(), "REGRADE_STATE"), "outcome": regrade_state(regrade),
+        "criterion": regrade.criterion, "routed_to": person(regrade.routed_to.as_ref()), "mine": regrade.mine,
+        "score_before": regrade.score_before.map(points), "score_after": regrade.score_after.map(points),
+        "points_possible": points(regrade.points_possible),
+        "team": regrade.team.iter().map(|member| person(Some(member))).collect::<Vec<_>>(),
+        "decided_by": person(regrade.decided_by.as_ref()), "decided_at": regrade.decided_at_ms.map(rfc3339),
     })
 }

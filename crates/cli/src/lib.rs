@@ -31,6 +31,7 @@ pub mod assignment;
 pub mod bundle;
 pub mod calendar;
 pub mod check;
+mod clean;
 pub mod cluster;
 mod command_line;
 pub mod course;

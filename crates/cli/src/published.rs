@@ -7,8 +7,6 @@ use lectern_proto::v1;
 use crate::args::{NumberedArg, ScopeArg};
 use crate::{Error, Result, Session, input, json, text, threads};
 
-/// The number of the answer in a published thread.
-const ANSWER: u32 = 2;
 /// Shorter parts of a name are initials or particles.
 const LEAST_NAME_LETTERS: usize = 3;
 
@@ -108,20 +106,7 @@ pub fn named(person: &v1::PersonRef, texts: &[&str]) -> Option<String> {
 
 /// Returns whether a message is the published answer of its thread.
 pub fn is_answer(thread: &v1::Thread, message: &v1::ThreadMessage) -> bool {
-    thread.published && message.number == ANSWER
-}
-
-/// Says whether the answer of a published thread still stands; `None` for other threads.
-pub fn standing(thread: &v1::Thread, messages: &[v1::ThreadMessage]) -> Option<&'static str> {
-    let shown = |number| messages.iter().find(|message| message.number == number && message.hidden_by.is_none());
-    let stands = thread.visibility() == v1::ThreadVisibility::Course
-        && shown(1).is_some()
-        && shown(ANSWER).is_some_and(|answer| answer.endorsed_by.is_some());
-    thread.published.then_some(if stands {
-        "Published: the tutor shows this answer to students who ask the same."
-    } else {
-        "Withdrawn: the tutor doesn't show this answer."
-    })
+    thread.published && message.number == threads::PUBLISHED_ANSWER
 }
 
 #[cfg(test)]

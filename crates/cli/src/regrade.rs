@@ -1,22 +1,12 @@
 //! Regrade requests: lists and descriptions, for students and staff.
 
 use lectern_proto::v1;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::args::CourseArg;
-use crate::format::rfc3339;
+use crate::format::regrade_state;
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, text};
-
-/// Names the state of a request.
-pub fn state(regrade: &v1::Regrade) -> &'static str {
-    match regrade.outcome() {
-        v1::RegradeOutcome::Unspecified => "open",
-        v1::RegradeOutcome::Granted => "granted",
-        v1::RegradeOutcome::Denied => "denied",
-        v1::RegradeOutcome::Withdrawn => "withdrawn",
-    }
-}
 
 /// Names the person who has to decide, for the staff; empty after the decision.
 pub fn waits_for(regrade: &v1::Regrade) -> String {
@@ -51,24 +41,12 @@ pub fn standing(regrade: &v1::Regrade, unnamed: &str) -> String {
     let (scores, waits) = (scores(regrade), waits_for_or(regrade, unnamed));
     let scores = if scores.is_empty() { scores } else { format!(" ({scores})") };
     let waits = if waits.is_empty() { waits } else { format!(", waits for {waits}") };
-    format!("{}{scores}{waits}", state(regrade))
+    format!("{}{scores}{waits}", regrade_state(regrade))
 }
 
 /// Names the other members of the student's team, who share the grade.
 pub fn team(regrade: &v1::Regrade) -> String {
     regrade.team.iter().map(|person| text::clean(&person.name)).collect::<Vec<_>>().join(", ")
-}
-
-/// Writes a request for scripts.
-pub fn to_json(regrade: &v1::Regrade) -> Value {
-    json!({
-        "state": json::name(regrade.state().as_str_name(), "REGRADE_STATE"), "outcome": state(regrade),
-        "criterion": regrade.criterion, "routed_to": json::person(regrade.routed_to.as_ref()), "mine": regrade.mine,
-        "score_before": regrade.score_before.map(text::points), "score_after": regrade.score_after.map(text::points),
-        "points_possible": text::points(regrade.points_possible),
-        "team": regrade.team.iter().map(|person| json::person(Some(person))).collect::<Vec<_>>(),
-        "decided_by": json::person(regrade.decided_by.as_ref()), "decided_at": regrade.decided_at_ms.map(rfc3339),
-    })
 }
 
 /// Prints the requests of a course that the caller may see; `unnamed` is [`INSTRUCTORS`] or [`STAFF`].
@@ -100,7 +78,7 @@ pub async fn list(course: &CourseArg, open_only: bool, mine: bool, unnamed: &str
                 number,
                 about,
                 who.join(", "),
-                state(&regrade).into(),
+                regrade_state(&regrade).into(),
                 scores(&regrade),
                 waits_for_or(&regrade, unnamed),
                 new,

@@ -1,14 +1,10 @@
 //! Rubrics: criteria, levels and scores for people and scripts.
 
-use lectern_items::scoring_name;
 use lectern_proto::v1::{self, Criterion, CriterionMark, Scoring};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::args::AssignmentRef;
-use crate::format::{points, rfc3339};
-use crate::json::person;
-use crate::submission::line_comments;
-use crate::{Result, Session, text};
+use crate::{Result, Session, json, text};
 
 /// Fetches the rubric of an assignment.
 pub async fn get(assignment: &AssignmentRef, session: &Session) -> Result<v1::Rubric> {
@@ -19,34 +15,7 @@ pub async fn get(assignment: &AssignmentRef, session: &Session) -> Result<v1::Ru
 /// Prints the rubric of an assignment.
 pub async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     let rubric = get(assignment, session).await?;
-    session.show(json!({ "rubric": to_json(&rubric) }), || describe(&rubric))
-}
-
-/// Writes a rubric for scripts.
-pub fn to_json(rubric: &v1::Rubric) -> Value {
-    let level = |it: &v1::RatingLevel| json!({ "key": it.key, "title": it.title, "description": it.description, "points": points(it.points) });
-    let criterion = |it: &Criterion| {
-        json!({
-            "key": it.key, "title": it.title, "description": it.description, "points": points(it.points),
-            "scoring": scoring_name(it.scoring()), "extra": it.extra, "levels": it.levels.iter().map(level).collect::<Value>(),
-        })
-    };
-    json!({
-        "course": rubric.course_slug, "assignment": rubric.assignment_slug, "revision": rubric.revision,
-        "points_possible": points(rubric.points_possible), "criteria": rubric.criteria.iter().map(criterion).collect::<Value>(),
-    })
-}
-
-/// Writes rubric scores for scripts.
-pub fn marks_to_json(marks: &[CriterionMark]) -> Value {
-    let mark = |it: &CriterionMark| {
-        json!({
-            "criterion": it.criterion, "levels": it.levels, "points": points(it.points), "by_hand": it.by_hand,
-            "comment": it.comment, "grader": person(it.grader.as_ref()), "marked_at": rfc3339(it.marked_at_ms),
-            "revision": it.revision, "cleared": it.cleared,
-        })
-    };
-    marks.iter().map(mark).collect()
+    session.show(json!({ "rubric": json::rubric(&rubric) }), || describe(&rubric))
 }
 
 /// Describes a rubric for people.
@@ -134,6 +103,18 @@ pub fn feedback_in_markdown(grade: &v1::Grade) -> String {
     }
     parts.push(grade.feedback.clone());
     parts.join("\n\n").trim_end().into()
+}
+
+/// Comments on lines, each with its place: `minutes.py, line 3 (Tom Thumb): Why?`, or in a notebook `walk.ipynb, cell 2, line 3`.
+pub fn line_comments(submission: &v1::Submission) -> Vec<String> {
+    let comment = |it: &v1::LineComment| {
+        let file = submission.files.iter().find(|file| file.file_id == it.file_id);
+        let place = file.map(|file| format!("{}, ", text::clean(&file.name))).unwrap_or_default();
+        let author = it.author.as_ref().map(|author| text::clean(&author.name)).unwrap_or_default();
+        let cell = if it.cell > 0 { format!("cell {}, ", it.cell) } else { String::new() };
+        format!("{place}{cell}line {} ({author}): {}", it.line, text::clean_body(&it.text))
+    };
+    submission.line_comments.iter().map(comment).collect()
 }
 
 /// Writes the comments on lines of the graded work as Markdown.

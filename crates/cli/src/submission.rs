@@ -197,21 +197,9 @@ pub fn describe(submission: &v1::Submission) -> String {
     }
     if !submission.line_comments.is_empty() {
         lines.push(String::new());
-        lines.extend(line_comments(submission));
+        lines.extend(rubric::line_comments(submission));
     }
     lines.join("\n")
-}
-
-/// Comments on lines, each with its place: `minutes.py, line 3 (Tom Thumb): Why?`, or in a notebook `walk.ipynb, cell 2, line 3`.
-pub fn line_comments(submission: &v1::Submission) -> Vec<String> {
-    let comment = |it: &v1::LineComment| {
-        let file = submission.files.iter().find(|file| file.file_id == it.file_id);
-        let place = file.map(|file| format!("{}, ", text::clean(&file.name))).unwrap_or_default();
-        let author = it.author.as_ref().map(|author| text::clean(&author.name)).unwrap_or_default();
-        let cell = if it.cell > 0 { format!("cell {}, ", it.cell) } else { String::new() };
-        format!("{place}{cell}line {} ({author}): {}", it.line, text::clean_body(&it.text))
-    };
-    submission.line_comments.iter().map(comment).collect()
 }
 
 /// Returns the caller's latest attempt.
@@ -255,7 +243,10 @@ mod tests {
         let file = v1::FileRef { file_id: "f".into(), name: "walk.ipynb".into(), ..Default::default() };
         let work =
             v1::Submission { files: vec![file], line_comments: vec![comment(0), comment(2)], ..Default::default() };
-        assert_eq!(line_comments(&work), ["walk.ipynb, line 3 (): Why?", "walk.ipynb, cell 2, line 3 (): Why?"]);
+        assert_eq!(
+            rubric::line_comments(&work),
+            ["walk.ipynb, line 3 (): Why?", "walk.ipynb, cell 2, line 3 (): Why?"]
+        );
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::io::{self, IsTerminal};
 
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-use crate::text::clean;
+use crate::clean::clean;
 
 /// The space between two columns.
 const GAP: usize = 2;

@@ -1,5 +1,7 @@
 //! Text for people: cleaned, aligned and in words.
 
+pub(crate) use crate::clean::is_unsafe;
+pub use crate::clean::{clean, clean_body};
 pub use crate::format::{hex, points};
 pub use crate::table::table;
 use jiff::Timestamp;
@@ -10,17 +12,6 @@ use textwrap::{Options, WordSplitter};
 
 use crate::zone;
 
-/// Cleans a line from the server for a terminal. Removes control characters, bidirectional marks, invisible characters
-/// and U+FE0F.
-pub fn clean(text: &str) -> String {
-    text.chars().filter(|c| !is_unsafe(*c)).collect()
-}
-
-/// Cleans several lines from the server for a terminal. Newlines and tabs stay.
-pub fn clean_body(text: &str) -> String {
-    text.chars().filter(|c| matches!(c, '\n' | '\t') || !is_unsafe(*c)).collect()
-}
-
 /// Wraps a text at spaces to a width.
 pub fn wrapped(text: &str, room: Option<usize>) -> String {
     let Some(room) = room else { return text.to_owned() };
@@ -28,14 +19,6 @@ pub fn wrapped(text: &str, room: Option<usize>) -> String {
     let lines: Vec<_> =
         text.split('\n').flat_map(|line| textwrap::wrap(line.trim_start_matches(' '), &options)).collect();
     lines.join("\n")
-}
-
-/// Tells whether a terminal could do something else with a character than show it.
-pub(crate) fn is_unsafe(c: char) -> bool {
-    c.is_control()
-        || matches!(c,
-            '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}'
-            | '\u{fe0f}' | '\u{feff}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}')
 }
 
 /// Writes a time with the person's time zone: `2026-10-01 23:59 CEST`.

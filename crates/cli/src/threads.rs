@@ -10,7 +10,10 @@ use serde_json::json;
 use crate::args::{CourseArg, NumberedArg, ScopeArg};
 use crate::people::Names;
 use crate::table::{cut, keep, spare};
-use crate::{Error, Result, Session, input, json, pages, published, regrade, text, tutor};
+use crate::{Error, Result, Session, input, json, pages, regrade, text, tutor};
+
+/// The number of the answer in a published thread.
+pub(crate) const PUBLISHED_ANSWER: u32 = 2;
 
 /// Commands about questions and answers.
 #[derive(Subcommand, Debug)]
@@ -184,7 +187,7 @@ async fn show(thread: &NumberedArg, session: &Session) -> Result<()> {
         let mut blocks = vec![format!("{thread} – {} ({state})", text::clean(&head.title))];
         let standing = |regrade| format!("Regrade request: {}", regrade::standing(regrade, regrade::STAFF));
         blocks.extend(head.regrade.as_ref().map(standing));
-        blocks.extend(published::standing(&head, &messages).map(str::to_owned));
+        blocks.extend(publication_status(&head, &messages).map(str::to_owned));
         let names = Names::of(messages.iter().filter_map(|message| message.author.as_ref()));
         blocks.extend(messages.iter().map(|message| {
             let mut role = if message.from_staff { vec!["staff".into()] } else { tutor::marks(message) };
@@ -301,4 +304,17 @@ fn describe_announcement(announcement: &v1::Announcement) -> String {
         announcement.announcement_id,
         text::clean_body(&announcement.body)
     )
+}
+
+/// Says whether the answer of a published thread still stands; `None` for other threads.
+pub fn publication_status(thread: &v1::Thread, messages: &[v1::ThreadMessage]) -> Option<&'static str> {
+    let shown = |number| messages.iter().find(|message| message.number == number && message.hidden_by.is_none());
+    let stands = thread.visibility() == v1::ThreadVisibility::Course
+        && shown(1).is_some()
+        && shown(PUBLISHED_ANSWER).is_some_and(|answer| answer.endorsed_by.is_some());
+    thread.published.then_some(if stands {
+        "Published: the tutor shows this answer to students who ask the same."
+    } else {
+        "Withdrawn: the tutor doesn't show this answer."
+    })
 }

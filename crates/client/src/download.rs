@@ -17,7 +17,7 @@ use crate::call::{describe, in_time};
 use crate::diagnosis::why_unreachable;
 use crate::error::{Verdict, final_error, judge, reason_of};
 use crate::nodes::Node;
-use crate::save::{hidden_beside, in_the_way, put_in_place};
+use crate::partial_file::{hidden_beside, in_the_way, put_in_place};
 use crate::upload::{OnProgress, Progress, SLOW_LINE, malformed};
 use crate::{Client, ClientError, private_file};
 

@@ -42,6 +42,7 @@ mod nodes;
 mod operator;
 mod options;
 pub mod outbox;
+mod partial_file;
 pub mod private_file;
 mod profile;
 pub mod receipt;

@@ -8,11 +8,9 @@ use lectern_proto::v1;
 
 use crate::download::download;
 use crate::local::digest_file;
+use crate::partial_file::{hidden_beside, in_the_way, put_in_place};
 use crate::upload::OnProgress;
 use crate::{Client, ClientError};
-
-/// The longest part of a name to which something is added. File systems allow 255 bytes, and people use them.
-const NAME_BYTES: usize = 200;
 
 /// A place for a file: free, or a regular file. Links are followed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -118,33 +116,6 @@ pub async fn save(
     destination.require_free(replace)?;
     download(client, &file.file_id, &destination.path, replace, progress).await?;
     Ok(Saved::Written)
-}
-
-/// Returns a hidden name beside a file, for its replacement. `mark` tells it from others.
-pub(crate) fn hidden_beside(path: &Path, mark: &str) -> PathBuf {
-    let name = path.file_name().unwrap_or_default().to_string_lossy();
-    path.with_file_name(format!(".{}.{mark}", &name[..name.floor_char_boundary(NAME_BYTES)]))
-}
-
-/// Makes the refusal to replace a file.
-pub(crate) fn in_the_way(path: &Path) -> ClientError {
-    ClientError::local_file(format!("{} exists and is different; it was not replaced", path.display()))
-}
-
-/// Gives a finished file its name. Without `replace` this is one step, so that a file that appears at the same moment
-/// stays.
-pub(crate) fn put_in_place(part: &Path, path: &Path, replace: bool) -> Result<(), ClientError> {
-    let placed = if replace { fs::rename(part, path) } else { fs::hard_link(part, path) };
-    match placed {
-        Ok(()) if replace => Ok(()),
-        Ok(()) => fs::remove_file(part).map_err(|error| ClientError::io(part, error)),
-        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Err(in_the_way(path)),
-        // Some file systems have no links.
-        Err(_) if !replace && path.symlink_metadata().is_err() => {
-            fs::rename(part, path).map_err(|error| ClientError::io(path, error))
-        }
-        Err(error) => Err(ClientError::io(path, error)),
-    }
 }
 
 fn write_new(path: &Path, bytes: &[u8]) -> io::Result<()> {

@@ -30,6 +30,7 @@ mod limits;
 mod notebook;
 mod page;
 mod parent;
+mod sanitise;
 mod text;
 
 pub use answer::{Answer, End, Failure, FailureKind};
@@ -39,4 +40,5 @@ pub use limits::{DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Limits};
 pub use notebook::{CellLine, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, is_notebook};
 pub use page::{Page, SCANNED_BELOW};
 pub use parent::{default_helper, extract_pages};
-pub use text::{LINES_PER_PAGE, paginate_text, sanitise};
+pub use sanitise::sanitise;
+pub use text::{LINES_PER_PAGE, paginate_text};

@@ -16,7 +16,7 @@ mod sources;
 
 use serde::de::{Error as _, MapAccess, SeqAccess};
 
-use crate::text::sanitise;
+use crate::sanitise;
 use json::Sink;
 use outputs::Outputs;
 

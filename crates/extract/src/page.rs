@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use unicode_normalization::UnicodeNormalization as _;
 
-use crate::text::sanitise;
+use crate::sanitise;
 
 /// A PDF page with fewer non-space characters than this is taken for a picture of a page.
 pub const SCANNED_BELOW: usize = 20;

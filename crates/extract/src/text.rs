@@ -1,50 +1,12 @@
-//! Plain text: made fit for a terminal, and cut into pages.
+//! Cuts plain text into pages.
 
-use crate::Page;
+use crate::{Page, sanitise};
 
 /// Lines on one page of plain text or Markdown.
 pub const LINES_PER_PAGE: usize = 60;
 
 /// Form feeds end so many pages, more than any document has: a page takes many times the memory of a form feed.
 const SECTIONS: usize = 20_000;
-
-/// Removes what must not reach a terminal or an index: control characters except newline and tab, byte-order marks and
-/// noncharacters. Line ends become `\n`, and the typographic ligatures that PDF fonts use (`ﬁ`) become letters, so
-/// that a search for "file" finds the word.
-pub fn sanitise(text: &str) -> String {
-    let mut out = String::with_capacity(text.len());
-    let mut chars = text.chars().peekable();
-    while let Some(c) = chars.next() {
-        match c {
-            '\n' | '\t' => out.push(c),
-            '\r' => {
-                chars.next_if_eq(&'\n');
-                out.push('\n');
-            }
-            '\u{2028}' | '\u{2029}' => out.push('\n'),
-            '\u{feff}' | '\u{fffe}' | '\u{ffff}' => {}
-            c if c.is_control() => {}
-            c => match ligature(c) {
-                Some(letters) => out.push_str(letters),
-                None => out.push(c),
-            },
-        }
-    }
-    out
-}
-
-/// Unicode's Latin ligatures (U+FB00 to U+FB06) in letters.
-fn ligature(c: char) -> Option<&'static str> {
-    Some(match c {
-        '\u{fb00}' => "ff",
-        '\u{fb01}' => "fi",
-        '\u{fb02}' => "fl",
-        '\u{fb03}' => "ffi",
-        '\u{fb04}' => "ffl",
-        '\u{fb05}' | '\u{fb06}' => "st",
-        _ => return None,
-    })
-}
 
 /// Cuts plain text or Markdown into pages of [`LINES_PER_PAGE`] lines; a form feed ends a page early.
 ///

@@ -9,8 +9,6 @@ use std::process::{Command, Stdio};
 use lectern_cli::args::{AssignmentRef, ForceArg};
 use lectern_cli::{Error, Result, Session, assignment, starter, text};
 
-use crate::service::Service;
-
 /// The hook that submits. Git calls it before it accepts anything.
 pub const HOOK: &str = "pre-receive";
 /// The environment variable that tells the hook its assignment.
@@ -86,15 +84,15 @@ impl Repository {
         in_folder(&["commit", "--quiet", "--no-verify", "--message", &format!("Starter files of {assignment}")])
     }
 
-    /// Runs a service of git on standard input and output, to its end.
-    pub fn serve(&self, service: Service, assignment: &AssignmentRef) -> Result<()> {
+    /// Runs `git SUBCOMMAND` on standard input and output, to its end.
+    pub fn serve(&self, subcommand: &str, assignment: &AssignmentRef) -> Result<()> {
         let mut command = git();
-        command.arg(service.subcommand()).arg(&self.git_dir).env(ASSIGNMENT, assignment.to_string());
+        command.arg(subcommand).arg(&self.git_dir).env(ASSIGNMENT, assignment.to_string());
         let status = command.status().map_err(|error| Error::io("git", error))?;
         if status.success() {
             return Ok(());
         }
-        Err(Error::local_file(format!("the connection ended early: git {} {status}", service.subcommand())))
+        Err(Error::local_file(format!("the connection ended early: git {subcommand} {status}")))
     }
 }
 

@@ -79,7 +79,7 @@ pub async fn serve(
         repository.fill(assignment, session).await?;
     }
     ready();
-    repository.serve(service, assignment)
+    repository.serve(service.subcommand(), assignment)
 }
 
 #[cfg(test)]

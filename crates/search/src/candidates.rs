@@ -1,9 +1,11 @@
 //! The passages that a question's words found, and their order by words alone or by meaning, too.
 
 use crate::passage::Passage;
-use crate::query::KEPT;
 use crate::rank;
 use crate::sentences::sentences;
+
+/// The number of passages to return.
+pub const KEPT: usize = 5;
 
 /// The share of meaning in a fused score. Chosen on the questions for tuning, and flat from 0.5 to 0.75 (`tutor/README.md`).
 const MEANING: f32 = 0.6;

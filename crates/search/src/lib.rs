@@ -36,14 +36,14 @@ mod sentences;
 mod spelling;
 mod words;
 
-pub use candidates::{Candidates, pieces};
+pub use candidates::{Candidates, KEPT, pieces};
 pub use chunk::{Chunk, OVERLAP_WORDS, Part, TARGET_WORDS, chunks};
 pub use error::SearchError;
 pub use files::{WRITER_BYTES, is_writing};
 pub use index::{Change, Index};
 pub use material::{Audience, Material, Page, Section};
 pub use passage::Passage;
-pub use query::{Asker, CANDIDATES, KEPT};
+pub use query::{Asker, CANDIDATES};
 pub use same::sameness;
 pub use sentences::sentences;
 pub use words::{content_words, stemmed, without_accents};

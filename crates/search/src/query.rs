@@ -23,8 +23,6 @@ use crate::words::{self, Weight};
 
 /// The number of passages to rank.
 pub const CANDIDATES: usize = 20;
-/// The number of passages to return.
-pub const KEPT: usize = 5;
 /// The number of words of a question that are searched. A pasted program does not improve a question by its length; the
 /// question itself is before or after it.
 const MOST_WORDS: usize = 64;

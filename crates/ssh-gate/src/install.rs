@@ -7,6 +7,7 @@ use lectern_client::{Client, ClientOptions, ClusterAddress, Secret, v1};
 use lectern_rpc::gate::PassKey;
 use serde_json::json;
 
+use crate::request::{GIT_HELPER, STUDENT};
 use crate::settings::{self, Programs, Settings};
 use crate::sshd::Sshd;
 use crate::users::User;
@@ -103,7 +104,7 @@ fn find_programs() -> Result<Programs> {
     {
         return Err(Error::local_file(format!("sshd can't use the path {}; use /usr/local/bin", lectern.display())));
     }
-    for program in [sandbox::GATE, sandbox::STUDENT, sandbox::GIT_HELPER] {
+    for program in [sandbox::GATE, STUDENT, GIT_HELPER] {
         if !lectern.join(program).is_file() {
             let folder = lectern.display();
             return Err(Error::local_file(format!("{program} is not in {folder}; install the package lectern")));

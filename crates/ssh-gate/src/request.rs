@@ -2,8 +2,12 @@
 
 use lectern_cli::{Error, Result};
 
-use crate::sandbox::{GIT_HELPER, STUDENT};
 use crate::users::User;
+
+/// The student program.
+pub const STUDENT: &str = "lectern-student";
+/// The program that serves git.
+pub const GIT_HELPER: &str = "git-remote-lectern";
 
 /// The longest command line.
 const MOST_BYTES: usize = 32 << 10;

@@ -11,17 +11,13 @@ use std::process::Command;
 use lectern_cli::{Error, Result};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-use crate::request::Request;
+use crate::request::{GIT_HELPER, Request, STUDENT};
 use crate::settings::Programs;
 use crate::system;
 use crate::users::Account;
 
 /// This program.
 pub const GATE: &str = "lectern-ssh";
-/// The student program.
-pub const STUDENT: &str = "lectern-student";
-/// The program that serves git.
-pub const GIT_HELPER: &str = "git-remote-lectern";
 
 const PROGRAMS: &str = "/usr/bin";
 const HOME: &str = "/home/guest";

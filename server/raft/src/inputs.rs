@@ -8,9 +8,10 @@ use raft::{
 use crate::{
     Disk, Effect, Greeting, Hello, NodeId, Refused, Replica, Reply, RequestId, SnapshotMeta, TurnedAway,
     clock::Correction,
-    codec, members,
+    codec,
+    conf_state::voters,
+    members,
     mutation::{Mutation, mutated},
-    replica::voters,
     state_hash::Verdict,
 };
 

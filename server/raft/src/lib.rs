@@ -96,6 +96,7 @@
 mod clock;
 mod codec;
 mod compaction;
+mod conf_state;
 mod config;
 mod disk;
 mod effect;
@@ -133,6 +134,7 @@ mod writes;
 
 pub use clock::{ClockVerdict, Trust};
 pub use codec::{decode_conf_state, describe_message, encode_conf_state};
+pub(crate) use conf_state::members;
 pub use config::Config;
 pub use disk::{Batch, Disk, DiskError, Op, Record};
 pub use effect::{Committed, CommittedKind, Effect, Persist, Refused, Reply, Role, RoleChange};
@@ -148,7 +150,6 @@ pub use log::{
 pub use raft::eraftpb;
 pub use recovery::{Prospect, Recovery, finish_recovery, prospect, recover};
 pub use replica::Replica;
-pub(crate) use replica::members;
 pub use status::{PeerProgress, PeerStatus, Sending, Status, StepStatus};
 
 /// A member's number: never 0, never reused.

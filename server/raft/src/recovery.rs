@@ -21,11 +21,11 @@ use raft::eraftpb::{ConfState, Entry, EntryType};
 
 use crate::{
     Applied, Batch, Disk, Identity, NodeId, OpenError,
+    conf_state::voters,
     format::{self, entry_key},
     founding_state, load_identity,
     log::{Log, SCAN_BYTES},
     members,
-    replica::voters,
 };
 
 /// The consequences of recovering from this node, to be compared with the other survivors and shown to the operator who

@@ -8,6 +8,7 @@ use crate::{
     Applied, ClockVerdict, Config, Disk, Effect, Input, NodeId, OpenError, Reply, Role, RoleChange,
     clock::Clock,
     codec::sorted,
+    conf_state::{members, voters},
     config::widen,
     leader_disk::LeaderDisk,
     log::{Log, load_peers},
@@ -339,16 +340,4 @@ impl<D: Disk> Replica<D> {
             self.notices.pop_front();
         }
     }
-}
-
-/// Every voter of a configuration, of both halves while it is joint, in order.
-pub(crate) fn voters(conf_state: &ConfState) -> Vec<NodeId> {
-    let both = [&conf_state.voters, &conf_state.voters_outgoing];
-    both.into_iter().flatten().copied().collect::<BTreeSet<_>>().into_iter().collect()
-}
-
-/// Every node of a configuration, in order: voters of both halves, learners and learners to be.
-pub(crate) fn members(conf_state: &ConfState) -> Vec<NodeId> {
-    let all = [&conf_state.voters, &conf_state.voters_outgoing, &conf_state.learners, &conf_state.learners_next];
-    all.into_iter().flatten().copied().collect::<BTreeSet<_>>().into_iter().collect()
 }

@@ -4,7 +4,7 @@
 //! nothing can be read any more, and nothing deleted. So each node has a reserve, and says when less is free. From then on it
 //! counts as one that will stop: files are taken only while the others are a majority. What is small goes on.
 
-use crate::{Disk, NodeId, Replica, replica::voters};
+use crate::{Disk, NodeId, Replica, conf_state::voters};
 
 impl<D: Disk> Replica<D> {
     /// A node has more than its reserve, or less.

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use crate::{Disk, NodeId, Replica, membership::DesiredState, replica::voters};
+use crate::{Disk, NodeId, Replica, conf_state::voters, membership::DesiredState};
 
 impl<D: Disk> Replica<D> {
     /// Hands leadership to this peer, or to the best one. Whether it worked shows in [`crate::Effect::RoleChanged`].

@@ -16,9 +16,9 @@ use super::repository::{Access, Repository};
 use super::restore::{self, Choice, Made};
 use super::scratch;
 use super::verify::{self, Judged, Verified, Which};
-use crate::cli::{Problem, Unconfirmed, WrongUsage, say};
 use crate::config::Config;
 use crate::init::{self, GenesisMember};
+use crate::subcommand::{Problem, Unconfirmed, WrongUsage, say};
 
 pub(crate) const HELP: &str = "Back up a node, and manage backups.
 

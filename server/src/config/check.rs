@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::net::{Ipv6Addr, SocketAddr, ToSocketAddrs};
 
 use super::{Addresses, Config, ConfigError, Limits, Timing};
-use crate::cli::Problem;
 use crate::descriptors::Descriptors;
 use crate::limits::Room;
 use crate::logging;
 use crate::mail::MailSettings;
+use crate::subcommand::Problem;
 
 /// The longest election timeout: a cluster that lost its leader stands still for as long, and a node that is told to stop waits
 /// as long for another to lead.

@@ -12,8 +12,8 @@ use serde_json::{Value, json};
 
 use super::document::Document;
 use super::message::{self, Messages};
-use crate::cli::Problem;
 use crate::store::{LogDb, StateDb};
+use crate::subcommand::Problem;
 
 /// Bytes of entries read at once.
 const PAGE_BYTES: u64 = 4 << 20;

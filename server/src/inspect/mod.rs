@@ -22,8 +22,8 @@ use lectern_raft::{Identity, LogView, decode_conf_state, eraftpb::ConfState};
 use prost::Message as _;
 use serde_json::{Value, json};
 
-use crate::cli::Problem;
 use crate::store::{DataDirError, DiskProblem, StateDb, StoppedNode};
+use crate::subcommand::Problem;
 use document::Document;
 use message::Messages;
 

@@ -9,8 +9,8 @@ use serde_json::{Map, Value, json};
 use super::SECRET;
 use super::document::Document;
 use super::message::{self, Messages};
-use crate::cli::Problem;
 use crate::store::StateDb;
+use crate::subcommand::Problem;
 
 /// Rows read at once; a chunk of a file has 256 KiB.
 const PAGE: usize = 64;

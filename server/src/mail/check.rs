@@ -6,8 +6,8 @@ use clap::Subcommand;
 
 use super::compose;
 use super::post::{Post, Trouble};
-use crate::cli::{Problem, say};
 use crate::config::Config;
+use crate::subcommand::{Problem, say};
 
 pub(crate) const HELP: &str = "Look after mail.
 

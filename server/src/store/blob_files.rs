@@ -14,12 +14,11 @@ use std::sync::atomic::Ordering;
 use rocksdb::{BottommostLevelCompaction, CompactOptions};
 
 use super::StateDb;
+use super::caches::BLOB_FILE_BYTES;
 use super::state_db::CHUNKS;
 
 /// Files that one merger empties; up to twice as many, since their number is rounded.
 const EMPTIED_AT_ONCE: u64 = 4;
-/// The size of a blob file.
-pub(super) const BLOB_FILE_BYTES: u64 = 64 << 20;
 /// Much was deleted when it is more than one byte in so many …
 const MUCH: u64 = 4;
 /// … or, where there is little room, in so many.

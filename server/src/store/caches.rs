@@ -9,9 +9,11 @@ use rocksdb::{
     WriteBufferManager,
 };
 
-use super::blob_files::BLOB_FILE_BYTES;
 use super::write_limit::WriteLimit;
 use crate::descriptors::FILES_LOOKED_AT;
+
+/// The size of a blob file.
+pub(super) const BLOB_FILE_BYTES: u64 = 64 << 20;
 
 /// Files of new records that are merged into the older ones at once. Each merger writes the whole next level again, ten
 /// times what four of them hold; but a key that is nowhere is looked for in every one of them.

@@ -1,6 +1,6 @@
 //! `comment …`.
 
-use lectern_cli::{Error, Result, Session, input, json, submission, text, transfer};
+use lectern_cli::{Error, Result, Session, input, json, rubric, submission, text, transfer};
 use lectern_extract::{Notebook, is_notebook};
 use lectern_proto::v1;
 use serde_json::json;
@@ -58,7 +58,7 @@ pub async fn run(command: CommentCommand, session: &Session) -> Result<()> {
             let comments = session.call(request).await?.comments;
             let value = json::list("comments", comments.iter().map(json::line_comment).collect());
             let work = v1::Submission { line_comments: comments, ..work };
-            session.show(value, || submission::line_comments(&work).join("\n"))
+            session.show(value, || rubric::line_comments(&work).join("\n"))
         }
     }
 }

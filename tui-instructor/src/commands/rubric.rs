@@ -17,7 +17,7 @@ pub async fn run(command: RubricCommand, session: &Session) -> Result<()> {
         RubricCommand::File { assignment } => {
             let found = rubric::get(&assignment, session).await?;
             if session.is_json() {
-                return session.show(json!({ "rubric": rubric::to_json(&found) }), String::new);
+                return session.show(json!({ "rubric": json::rubric(&found) }), String::new);
             }
             output::verbatim(&as_file(found.criteria));
             Ok(())
@@ -75,7 +75,7 @@ async fn set(
         let (before, now) = (text::points(before), text::points(found.points_possible));
         lectern_cli::output::note(&format!("The points of {assignment} changed from {before} to {now}."));
     }
-    let value = json!({ "rubric": rubric::to_json(&found), "changed": set.changed, "more": set.more });
+    let value = json!({ "rubric": json::rubric(&found), "changed": set.changed, "more": set.more });
     session.show(value, || set_in_words(&set))
 }
 
@@ -128,7 +128,7 @@ pub async fn mark(args: MarkArgs, session: &Session) -> Result<()> {
     let done = session.call(request).await?;
     let marking = done.marking.clone().unwrap_or_default();
     let value = json!({
-        "marks": rubric::marks_to_json(&marking.marks), "complete": marking.complete, "grade": json::grade(done.grade.as_ref()),
+        "marks": json::marks(&marking.marks), "complete": marking.complete, "grade": json::grade(done.grade.as_ref()),
     });
     session.show(value, || {
         let mut lines = rubric::describe_marks(&marking.marks, marking.adjustment);

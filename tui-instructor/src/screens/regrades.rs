@@ -1,7 +1,8 @@
 //! Regrade requests of a course: what is open and for whom it waits; grant, deny, give to somebody else.
 
+use lectern_cli::format::regrade_state;
 use lectern_cli::format::{parse_points, points};
-use lectern_cli::regrade::{scores, state, team, waits_for};
+use lectern_cli::regrade::{scores, team, waits_for};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::remote::Failure;
@@ -89,7 +90,9 @@ impl Listing for Regrades {
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         let decided = rows.selected().filter(|thread| active(thread).is_none());
         let decided = decided.filter(|_| matches!(*action, GRANT | DENY | ROUTE));
-        decided.map(|thread| format!("This request is already {}.", state(&thread.regrade.clone().unwrap_or_default())))
+        decided.map(|thread| {
+            format!("This request is already {}.", regrade_state(&thread.regrade.clone().unwrap_or_default()))
+        })
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
@@ -184,7 +187,7 @@ fn decision(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScre
     .done(|made, cx| {
         if let Made::DecideRegrade(v1::DecideRegradeResponse { thread: Some(thread) }) = made {
             let regrade = thread.regrade.clone().unwrap_or_default();
-            cx.toast(Tone::Good, format!("{}: {}.", text::clean(&thread.title), state(&regrade)));
+            cx.toast(Tone::Good, format!("{}: {}.", text::clean(&thread.title), regrade_state(&regrade)));
         }
     })
 }
@@ -232,7 +235,7 @@ fn columns() -> Vec<Column<v1::Thread>> {
         Column::new("state", Width::Fixed(9), move |it: &v1::Thread, look| {
             let regrade = regrade(it);
             let active = regrade.state() == v1::RegradeState::Active;
-            Line::styled(state(&regrade), if active { look.theme.warn } else { look.theme.dim })
+            Line::styled(regrade_state(&regrade), if active { look.theme.warn } else { look.theme.dim })
         }),
         Column::new("score", Width::Fixed(16), move |it: &v1::Thread, _| Line::raw(scores(&regrade(it)))).keep(1),
         Column::new("waits for", Width::Fill(1), move |it: &v1::Thread, look| {

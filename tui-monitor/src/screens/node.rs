@@ -12,12 +12,12 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::orders::{self, MEMBERSHIP, Orders};
-use super::overview::QUIET_TRIP_US;
 use super::words;
 use crate::actions::{HOLD, NEXT_NODE, ONE_NODE, PREVIOUS_NODE, SCROLL};
 use crate::effects::{Heard, Monitor};
-use crate::members::{sentence, standing};
+use crate::members::standing;
 use crate::model::{Live, Model, Row};
+use crate::orders::sentence;
 
 /// The actions of the screen.
 pub const SCOPE: Scope = Scope { name: "node", title: "One node", groups: &[&ONE_NODE, &MEMBERSHIP, &SCROLL] };
@@ -117,7 +117,13 @@ impl Screen<Monitor> for NodeScreen {
         self.scroll.view(lines.len(), |at| lines[at].clone(), text, canvas);
         if let Some(trips) = trips.filter(|_| chart > 0) {
             let name = format!("round trip in the last {}", words::reach(area.width.into()));
-            trips.view(&name, words::latency, QUIET_TRIP_US, Rect { y: text.bottom(), height: chart, ..area }, canvas);
+            trips.view(
+                &name,
+                words::latency,
+                words::QUIET_TRIP_US,
+                Rect { y: text.bottom(), height: chart, ..area },
+                canvas,
+            );
         }
     }
 }

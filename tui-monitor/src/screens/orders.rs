@@ -6,9 +6,9 @@ use lectern_tui_kit::screen::{Confirm, Cx, Tone};
 use lectern_tui_kit::text;
 
 use crate::effects::{Effect, Heard, Monitor};
-use crate::members::sentence;
 use crate::model::Model;
 use crate::node_command::NodeCommand;
+use crate::orders::sentence;
 
 /// Let it lead.
 pub const TRANSFER: Action = Action::new("transfer", &["L"], "let it lead", "Make the selected node the leader.");

@@ -388,7 +388,7 @@ fn view_charts(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
     let nothing = Series::default();
     let trips = live.cluster.leader.and_then(|leader| live.round_trips.get(&leader)).unwrap_or(&nothing);
     let writes: Chart<'_> = ("writes", live.writes.per_second(), words::rate, QUIET_RATE);
-    let trips: Chart<'_> = ("round trip to the leader", trips, words::latency, QUIET_TRIP_US);
+    let trips: Chart<'_> = ("round trip to the leader", trips, words::latency, words::QUIET_TRIP_US);
     let commits: Chart<'_> = ("commit, median", &live.commits, words::latency, QUIET_COMMIT_US);
     let mut charts = vec![writes];
     if live.commits.has_figures() {
@@ -419,6 +419,4 @@ type Chart<'a> = (&'static str, &'a Series, fn(u64) -> String, u64);
 
 /// Figures below these leave a chart low: one write in a second is no alarm.
 const QUIET_RATE: u64 = 20;
-/// The same for round trips.
-pub const QUIET_TRIP_US: u64 = 10_000;
 const QUIET_COMMIT_US: u64 = 50_000;

@@ -11,6 +11,9 @@ use crate::events::{Event, Weight};
 use crate::history::BUCKET_MS;
 use crate::model::{Live, Row};
 
+/// Round trips below this leave a chart low.
+pub const QUIET_TRIP_US: u64 = 10_000;
+
 /// An answer that is this young is one of now.
 const NOW_MS: i64 = 3_000;
 /// A clock that differs by so much is worth a colour: dates are judged by it.

@@ -1,7 +1,7 @@
 //! `grade list`, `grade show`, `grade fetch`.
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
-use lectern_cli::{Error, Result, Session, format, json, lateness, rubric, submission, text, transfer, what_if};
+use lectern_cli::{Error, Result, Session, format, json, lateness, rubric, text, transfer, what_if};
 use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::json;
@@ -106,7 +106,7 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     let mut value = json::my_grade(&row);
     value["line_comments"] = json::submission(&comments)["line_comments"].clone();
     session.show(value, || {
-        let comments = submission::line_comments(&comments);
+        let comments = rubric::line_comments(&comments);
         [vec![describe(&row, assignment)], comments].concat().join("\n")
     })
 }

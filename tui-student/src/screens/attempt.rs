@@ -1,6 +1,6 @@
 //! One attempt: when, what, with which digests; its files can be saved and opened.
 
-use lectern_cli::submission::line_comments;
+use lectern_cli::rubric::line_comments;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::program::KitAnswer;

@@ -1,6 +1,7 @@
 //! One grade and its feedback.
 
-use lectern_cli::{lateness, regrade, rubric};
+use lectern_cli::format::regrade_state;
+use lectern_cli::{lateness, rubric};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
 use lectern_tui_kit::live_query::LiveQuery;
@@ -266,7 +267,7 @@ impl Screen<Student> for GradeScreen {
         let own = requests.iter().filter(|thread| thread.assignment_slug == self.place.assignment);
         facts.extend(own.filter_map(|thread| Some((thread, thread.regrade.as_ref()?))).map(|(thread, regrade)| {
             let new = if thread.unread_count > 0 { ", new answer (r)" } else { "" };
-            Line::styled(format!("Regrade request: {}{new}", regrade::state(regrade)), canvas.look.theme.info)
+            Line::styled(format!("Regrade request: {}{new}", regrade_state(regrade)), canvas.look.theme.info)
         }));
         facts.extend(self.file_lines(canvas));
         let below = header::draw(facts, area, canvas);

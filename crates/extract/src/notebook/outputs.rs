@@ -3,7 +3,7 @@
 use serde::de::{MapAccess, SeqAccess};
 
 use super::json::{self, Sink};
-use crate::text::sanitise;
+use crate::sanitise;
 
 /// The formats that can be shown as text, best first.
 const READABLE: [&str; 6] = ["text/markdown", "text/plain", "text", "text/latex", "latex", "application/json"];

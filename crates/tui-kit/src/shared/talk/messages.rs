@@ -1,8 +1,9 @@
 //! A thread as it is read: who sees it, what it came to, and its messages.
 
-use lectern_cli::threads::hidden;
+use lectern_cli::format::regrade_state;
+use lectern_cli::regrade;
+use lectern_cli::threads::{hidden, publication_status};
 use lectern_cli::tutor::HELD;
-use lectern_cli::{published, regrade};
 use lectern_proto::v1;
 use ratatui::text::{Line, Span};
 
@@ -26,7 +27,7 @@ pub(super) fn lines(conversation: &Conversation, role: Role, width: u16, look: &
         lines.extend(text::wrapped(seen_by, width, theme.dim));
     }
     lines.extend(thread.regrade.as_ref().map(|regrade| regrade_line(regrade, role, look)));
-    if let Some(standing) = published::standing(thread, &conversation.messages) {
+    if let Some(standing) = publication_status(thread, &conversation.messages) {
         lines.extend(text::wrapped(standing, width, theme.info));
     }
     for message in &conversation.messages {
@@ -57,7 +58,7 @@ fn seen_by(thread: &v1::Thread) -> &'static str {
 fn regrade_line(regrade: &v1::Regrade, role: Role, look: &RenderContext) -> Line<'static> {
     let active = regrade.state() == v1::RegradeState::Active;
     let style = if active { look.theme.warn } else { look.theme.accent };
-    let mut spans = vec![Span::raw("Regrade request: "), Span::styled(regrade::state(regrade), style)];
+    let mut spans = vec![Span::raw("Regrade request: "), Span::styled(regrade_state(regrade), style)];
     let scores = regrade::scores(regrade);
     if !scores.is_empty() {
         spans.push(Span::raw(format!(", {scores}")));

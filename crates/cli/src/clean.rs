@@ -1,0 +1,20 @@
+//! Removes characters that are unsafe to print in a terminal.
+
+/// Cleans a line from the server for a terminal. Removes control characters, bidirectional marks, invisible characters
+/// and U+FE0F.
+pub fn clean(text: &str) -> String {
+    text.chars().filter(|c| !is_unsafe(*c)).collect()
+}
+
+/// Cleans several lines from the server for a terminal. Newlines and tabs stay.
+pub fn clean_body(text: &str) -> String {
+    text.chars().filter(|c| matches!(c, '\n' | '\t') || !is_unsafe(*c)).collect()
+}
+
+/// Tells whether a terminal could do something else with a character than show it.
+pub(crate) fn is_unsafe(c: char) -> bool {
+    c.is_control()
+        || matches!(c,
+            '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}'
+            | '\u{fe0f}' | '\u{feff}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}')
+}

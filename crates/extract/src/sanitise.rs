@@ -1,0 +1,39 @@
+//! Removes characters that must not reach a terminal or an index.
+
+/// Removes what must not reach a terminal or an index: control characters except newline and tab, byte-order marks and
+/// noncharacters. Line ends become `\n`, and the typographic ligatures that PDF fonts use (`ﬁ`) become letters, so
+/// that a search for "file" finds the word.
+pub fn sanitise(text: &str) -> String {
+    let mut out = String::with_capacity(text.len());
+    let mut chars = text.chars().peekable();
+    while let Some(c) = chars.next() {
+        match c {
+            '\n' | '\t' => out.push(c),
+            '\r' => {
+                chars.next_if_eq(&'\n');
+                out.push('\n');
+            }
+            '\u{2028}' | '\u{2029}' => out.push('\n'),
+            '\u{feff}' | '\u{fffe}' | '\u{ffff}' => {}
+            c if c.is_control() => {}
+            c => match ligature(c) {
+                Some(letters) => out.push_str(letters),
+                None => out.push(c),
+            },
+        }
+    }
+    out
+}
+
+/// Unicode's Latin ligatures (U+FB00 to U+FB06) in letters.
+fn ligature(c: char) -> Option<&'static str> {
+    Some(match c {
+        '\u{fb00}' => "ff",
+        '\u{fb01}' => "fi",
+        '\u{fb02}' => "fl",
+        '\u{fb03}' => "ffi",
+        '\u{fb04}' => "ffl",
+        '\u{fb05}' | '\u{fb06}' => "st",
+        _ => return None,
+    })
+}
