@@ -108,10 +108,12 @@ fn installed_packages_run_the_demo_for_an_ordinary_user() {
     let packages = Packages::make();
     packages.run("cd packages && sha256sum --check --strict SHA256SUMS").ok();
     let tarball =
-        packages.run("mkdir anywhere && tar -C anywhere -xzf packages/lectern-0~test-*.tar.gz && ls anywhere").ok();
+        packages.run("mkdir anywhere && tar -C anywhere -xf packages/lectern-0~test-*.tar && ls anywhere").ok();
     let unpacked = packages.folder.path().join("anywhere").join(tarball.stdout.trim());
     let mut programs = unpacked.join("bin");
-    if !packages.run("command -v dpkg").stdout.is_empty() {
+    if packages.run("command -v dpkg").stdout.is_empty() {
+        lectern_tests::skip("dpkg is missing, so only the tarball is tested");
+    } else {
         packages.run("mkdir -p root/etc/systemd/system && touch root/etc/systemd/system/lectern.service").ok();
         let installed = packages.run(INSTALL).ok().stdout;
         assert!(installed.contains("lectern.service replaces the unit of this package"), "{installed}");
