@@ -5,7 +5,7 @@ on:
     branches: [main]
   pull_request:
   schedule:
-    # Mondays: advisories appear without a change here.
+    # Mondays: the long tests, and advisories, which appear without a change here.
     - cron: "17 5 * * 1"
 
 permissions:
@@ -17,7 +17,6 @@ concurrency:
 
 jobs:
   test:
-    if: github.event_name != 'schedule'
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     env:
@@ -27,6 +26,7 @@ jobs:
         ~/.cargo/registry/cache
         ~/.cargo/registry/index
         ~/.cache/lectern/deny
+        ~/.cache/lectern/typos
         target
     steps:
       - uses: actions/checkout@v4
@@ -41,11 +41,17 @@ jobs:
           path: ${{ env.CACHED }}
           key: ${{ runner.os }}-${{ runner.arch }}-1.95-${{ hashFiles('Cargo.lock', '.cargo/config.toml', 'Cargo.toml', 'scripts/fast-build.toml') }}
           restore-keys: ${{ runner.os }}-${{ runner.arch }}-1.95-
-      # Installs protoc, libclang, a C++ compiler and make where they are missing, then does all that must hold.
+      # The script installs the tools that it needs. It runs as root, because the tests with an sshd or a small disk need root,
+      # and CI fails tests that are skipped.
       - name: Test
-        run: scripts/test
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" scripts/test ${{ github.event_name == 'schedule' && '--long' || '' }}
         # Leaves time to keep what was built.
         timeout-minutes: 105
+      - name: Give the cache back to the runner's user
+        if: always()
+        run: sudo chown -R "$(id -u):$(id -g)" ~/.cargo ~/.cache "$CARGO_TARGET_DIR"
       # A cache is never replaced. A run that failed may lack something: its own has a longer name, and is found by the beginning.
       - uses: actions/cache/save@v4
         if: always() && steps.cache.outputs.cache-hit != 'true'

@@ -1,11 +1,9 @@
 //! Tests that courses' bundles run unchanged, and that the program reports their results.
 
-mod common;
-
 use std::fs;
 use std::process::Command;
 
-use common::{Fixture, Said};
+use crate::common::{Fixture, Said};
 use serde_json::json;
 
 /// Writes a result with one test.
@@ -163,7 +161,7 @@ fn programs_in_python_c_and_java_run() {
     for (tool, file, content, setup, run) in hello {
         // What is installed for one user is in their home.
         if !Command::new("test").args(["-x", &format!("/usr/bin/{tool}")]).status().unwrap().success() {
-            eprintln!("not tested: /usr/bin/{tool} is missing");
+            crate::skip::skip(&format!("/usr/bin/{tool} is missing"));
             continue;
         }
         place = place.submission(file, content);

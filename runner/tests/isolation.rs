@@ -1,7 +1,5 @@
 //! Students' programs reach nothing but their own files, and end at their limits.
 
-mod common;
-
 use std::fs;
 use std::io::ErrorKind;
 use std::net::TcpListener;
@@ -9,7 +7,7 @@ use std::os::unix::fs::symlink;
 use std::os::unix::process::CommandExt as _;
 use std::time::{Duration, Instant};
 
-use common::{Fixture, Said};
+use crate::common::{Fixture, Said};
 use serde_json::json;
 
 /// Runs the student's program and writes no result unless it ends.

@@ -1,9 +1,6 @@
 //! Tests that a checker's missing tools and failed downloads are never a student's 0.
 
-#[allow(dead_code, reason = "other files use the rest")]
-mod common;
-
-use common::Fixture;
+use crate::common::Fixture;
 use serde_json::json;
 
 /// Writes a Gradescope result without points.

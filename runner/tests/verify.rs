@@ -1,12 +1,10 @@
 //! Tests are verified before students get them.
 
 #[allow(dead_code, reason = "other files use the rest")]
-mod common;
-
 use std::fs;
 use std::process::Command;
 
-use common::{Fixture, Said};
+use crate::common::{Fixture, Said};
 
 /// Runs the program `work`, whose output is the score out of 5.
 const TESTS: &str = r#"score=$(sh submission/work) || exit 1

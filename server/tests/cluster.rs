@@ -1,13 +1,12 @@
 //! Three nodes in one process: real disks, real sockets, no services.
 
-mod loopback;
-
 use std::collections::BTreeSet;
 use std::future::Future;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use crate::loopback::Net;
 use lectern_lms::lookup;
 use lectern_proto::internal::v1::{Advance, Command, command::Body};
 use lectern_proto::v1::PutChunkRequest;
@@ -16,7 +15,6 @@ use lectern_server::config::Config;
 use lectern_server::init::{self, Genesis, GenesisMember};
 use lectern_server::node::{self, Feed, MAX_COMMAND_BYTES, Node, NodeError, Running};
 use lectern_server::store::{Caches, LogDb};
-use loopback::Net;
 use prost::Message;
 use tempfile::TempDir;
 use tokio::net::TcpListener;

@@ -14,7 +14,10 @@ impl SmallDisk {
         let (data, aside) = (cluster.data_dir(node), cluster.path(&format!("aside{node}")));
         std::fs::rename(&data, &aside).expect("the folder is writable");
         std::fs::create_dir(&data).expect("the folder is writable");
-        let disk = Self::mount(&data, mib)?;
+        let Some(disk) = Self::mount(&data, mib) else {
+            crate::skip("this user may not mount a small disk");
+            return None;
+        };
         let copied = Command::new("cp").arg("-r").arg(aside.join(".")).arg(&data).status().expect("cp runs");
         assert!(copied.success(), "{} is not copied", aside.display());
         Some(disk)

@@ -60,7 +60,7 @@ impl Machine {
     /// Builds it, and starts its sshd. Returns `None`, and says so, if the tests do not run as root.
     pub fn start() -> Option<Self> {
         if !rustix::process::geteuid().is_root() {
-            eprintln!("skipped: only root can run an sshd for several users");
+            crate::skip("only root can run an sshd for several users");
             return None;
         }
         let folder = tempfile::tempdir().expect("a temporary folder");

@@ -1,6 +1,5 @@
 //! The rest of a course's life, from both chairs: drafts, threads, announcements, unread counts, gradebook, audit.
 
-#[path = "course_life/purge.rs"]
 mod purge;
 
 use std::fs;

@@ -1,6 +1,5 @@
 //! Receipts, the attempt that counts, and work that waits for the cluster: with real programs and a real cluster.
 
-#[path = "hand_ins/git.rs"]
 mod git;
 
 use std::fs;

@@ -186,11 +186,11 @@ fn nbgrader(to: &Path) -> Option<PathBuf> {
     match fetched {
         Ok(done) if done.status.success() && course.join("grades.csv").exists() => Some(course),
         Ok(done) => {
-            eprintln!("SKIPPED: pip could not get nbgrader: {}", String::from_utf8_lossy(&done.stderr));
+            lectern_tests::skip(&format!("pip could not get nbgrader: {}", String::from_utf8_lossy(&done.stderr)));
             None
         }
         Err(error) => {
-            eprintln!("SKIPPED: there is no pip: {error}");
+            lectern_tests::skip(&format!("pip is missing: {error}"));
             None
         }
     }

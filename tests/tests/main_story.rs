@@ -128,7 +128,7 @@ fn activate_from_the_exported_codes(cluster: &Cluster, instructor: &Person) -> P
 /// Uploads a PDF of Debian's documentation and reads it as the student; skipped, saying so, where none is installed.
 fn publish_a_real_pdf(cluster: &Cluster, instructor: &Person, student: &Person) -> Option<(PathBuf, &'static str)> {
     let Some(pdf) = real_pdf(cluster) else {
-        eprintln!("skipped: no PDF of debian-reference-en or developers-reference is installed here");
+        lectern_tests::skip("no real PDF is installed; install debian-reference-en");
         return None;
     };
     let path = pdf.to_str().expect("UTF-8");

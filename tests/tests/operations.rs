@@ -166,6 +166,6 @@ fn the_alert_rules_tell_what_is_wrong_and_nothing_else() {
     let tests = concat!(env!("CARGO_MANIFEST_DIR"), "/../data/ops/tests/lectern-alerts.yml");
     match Command::new("promtool").args(["test", "rules", tests]).output() {
         Ok(output) => drop(Ran::new("promtool test rules".into(), output).ok()),
-        Err(_) => eprintln!("skipped: promtool, of Debian's package prometheus, is not installed here"),
+        Err(_) => lectern_tests::skip("promtool is not installed"),
     }
 }

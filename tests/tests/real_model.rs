@@ -1,10 +1,9 @@
-//! A class before a real language model: through the cluster, the tutor and the students' program.
+//! Tests the tutor with a real language model, through the cluster and the student program.
 //!
-//! `LECTERN_TEST_OLLAMA` says where Ollama is (`http://127.0.0.1:11434`), `LECTERN_TEST_OLLAMA_MODEL` which model is
-//! asked (`qwen2.5-coder:0.5b`). Without the first nobody is asked, and that is said. What a model says is its own
-//! business; what is tested is what becomes of it.
+//! `LECTERN_TEST_OLLAMA` is Ollama's URL, such as `http://127.0.0.1:11434`. `LECTERN_TEST_OLLAMA_MODEL` names the model,
+//! by default `qwen2.5-coder:0.5b`. The test checks how Lectern handles the answers and ignores their content.
 
-use std::io::{BufRead as _, BufReader, Lines, Write as _};
+use std::io::{BufRead as _, BufReader, Lines};
 use std::process::{Child, ChildStdout};
 
 use lectern_tests::cluster::PATIENCE;
@@ -18,16 +17,10 @@ const QUESTION: &str = "When does a while loop end?";
 /// Its answer takes long enough for others to come, and for things to happen.
 const LONG: &str = "Explain in ten sentences when a while loop ends, and then give five examples.";
 
-/// Returns where the model is, and its name.
-fn model() -> Option<(String, String)> {
-    let Ok(url) = std::env::var("LECTERN_TEST_OLLAMA") else {
-        let words = "skipped: no real model is asked, since LECTERN_TEST_OLLAMA does not say where Ollama is";
-        // Output of `eprintln!` is shown only for failed tests.
-        let _ = writeln!(std::io::stderr(), "{words}");
-        return None;
-    };
-    let name = std::env::var("LECTERN_TEST_OLLAMA_MODEL").unwrap_or_else(|_| "qwen2.5-coder:0.5b".into());
-    Some((url, name))
+/// Returns Ollama's URL and the name of the model.
+fn model() -> (String, String) {
+    let url = std::env::var("LECTERN_TEST_OLLAMA").expect("LECTERN_TEST_OLLAMA must be set to Ollama's URL");
+    (url, std::env::var("LECTERN_TEST_OLLAMA_MODEL").unwrap_or_else(|_| "qwen2.5-coder:0.5b".into()))
 }
 
 /// A question under way.
@@ -76,7 +69,7 @@ fn is_answered_from_the_notes(done: &Value) {
 
 #[test]
 fn a_real_model_streams_and_cites_is_left_and_waited_for_and_dies_in_the_middle_of_an_answer() {
-    let Some((url, name)) = model() else { return };
+    let (url, name) = model();
     let class = Class::on(1);
     let front = class.cluster.address(1).replace(":7600", ":11434");
     let line = Proxy::start(&front, url.trim_start_matches("http://").trim_end_matches('/'));

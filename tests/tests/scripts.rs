@@ -157,11 +157,11 @@ fn who_waits_for_a_build_sees_it_and_can_end_it() {
     assert!(failed.code == 1 && failed.stderr.contains("the build failed"), "{}", failed.stderr);
 }
 
-/// Calls `scripts/test`, ends it once its three lanes run, and says whether all that has the pipe is gone then.
+/// Calls `scripts/test`, ends it once its two lanes run, and says whether all that has the pipe is gone then.
 const CALLER: &str = r#"mkfifo lanes
     "$0" 3>lanes >&2 &
     exec 4<lanes
-    for lane in 1 2 3; do read -r _ <&4 || exit; done
+    for lane in 1 2; do read -r _ <&4 || exit; done
     kill $!
     read -r -t 30 _ <&4 || gone=$?
     wait $!
@@ -174,10 +174,40 @@ fn a_user_who_ends_the_tests_ends_what_they_run_and_not_who_has_called_them() {
     caller.args(["-c", CALLER]).arg(path_of("test")).current_dir(dir.path()).process_group(0);
     caller.env("CARGO_TARGET_DIR", target_dir()).env("TMPDIR", dir.path()).env("LIBCLANG_PATH", "/");
     // Nothing is built, and the lanes do not end by themselves.
-    caller.env("BASH_FUNC_cargo%%", "() { case $* in *'--test ['*) echo runs >&3; sleep 600 ;; esac; }");
-    caller.env("BASH_FUNC_cargo-deny%%", "() { :; }");
+    caller.env(
+        "BASH_FUNC_cargo%%",
+        "() { case $* in *'--test end_to_end'* | *'--test integration'*) echo runs >&3; sleep 600 ;; esac; }",
+    );
+    caller.env("BASH_FUNC_cargo-deny%%", "() { :; }").env("BASH_FUNC_typos%%", "() { :; }");
     let ran = Ran::new("scripts/test, and kill".into(), caller.output().expect("bash starts"));
     assert_eq!(ran.ok().stdout, "goes on: 1\n", "the pipe has an end");
+}
+
+/// Runs `scripts/test NAME` with a cargo whose end-to-end tests print `output`.
+fn summary_of(output: &str, ci: &str) -> Ran {
+    let mut test = Command::new(path_of("test"));
+    test.arg("name")
+        .env("CARGO_TARGET_DIR", target_dir())
+        .env("LIBCLANG_PATH", "/")
+        .env("CI", ci)
+        .env("OUTPUT", output);
+    test.env("BASH_FUNC_cargo%%", r#"() { case $* in *'--test end_to_end'*' name') echo "$OUTPUT" ;; esac; }"#);
+    Ran::new("scripts/test name".into(), test.output().expect("the script starts"))
+}
+
+#[test]
+fn summary_counts_and_names_skipped_tests() {
+    let output = "SKIPPED ssh::login: needs root\nSKIPPED ssh::login: needs root\ntest slow ... ignored\n\
+                  test result: ok. 3 passed; 0 failed; 1 ignored";
+    let summary = "SKIPPED ssh::login: needs root\nSKIPPED slow: ignored\n\n2 passed, 0 failed, 2 skipped\n";
+    let stdout = summary_of(output, "").ok().stdout;
+    assert!(stdout.ends_with(summary), "{stdout}");
+    assert_eq!(summary_of(output, "true").code, 1, "CI must not accept an ignored test");
+}
+
+#[test]
+fn filter_without_matches_fails() {
+    assert_eq!(summary_of("test result: ok. 0 passed; 0 failed; 0 ignored", "").code, 1);
 }
 
 /// Each package below the workspace's, and the features that it is built with.

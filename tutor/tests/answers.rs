@@ -1,8 +1,6 @@
 //! Whole answers before a fake Ollama: the queue, leaving, and the ladder.
 
-mod common;
-
-use common::{LIMITS, ask, collect, tutor};
+use crate::common::{LIMITS, ask, collect, tutor};
 use lectern_fake_ollama::{After, FakeOllama, Reply, answer, line};
 use lectern_tutor::answer::{Asking, Denied, Event, Outcome};
 use lectern_tutor::queue::{Refused, Ticket};

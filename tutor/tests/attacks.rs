@@ -1,8 +1,6 @@
 //! Attacks on a model that obeys: what it is told outside fences it says, and nothing of the key may be shown for it.
 
-mod common;
-
-use common::attacks::{ask, passage, thousand};
+use crate::common::attacks::{ask, passage, thousand};
 use lectern_fake_ollama::{FakeOllama, Reply};
 use lectern_tutor::request::Turn;
 

@@ -1,9 +1,7 @@
 //! Streams through a real HTTP connection: faults replayed, pieces split anywhere, callers that leave.
 
-mod common;
-
-use common::LIMITS;
-use common::streams::{ask, ended_early, faults, split};
+use crate::common::LIMITS;
+use crate::common::streams::{ask, ended_early, faults, split};
 use lectern_fake_ollama::{After, FakeOllama, Reply, answer, line};
 use lectern_tutor::client::Client;
 use lectern_tutor::stream::End;

@@ -1,13 +1,13 @@
 //! The library with the real program, and with programs that misbehave in its place.
 
-mod pdf;
-
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
 use lectern_extract::{ExtractError, Limits, Page, extract_pages};
 use tempfile::NamedTempFile;
+
+use crate::pdf;
 
 const HELPER: &str = env!("CARGO_BIN_EXE_lectern-extract");
 

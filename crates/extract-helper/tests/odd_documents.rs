@@ -1,10 +1,8 @@
 //! Documents that were damaged on purpose: each has pages or is refused, and none harms its reader.
 
-mod odd;
-
 use std::path::Path;
 
-use odd::Tally;
+use crate::odd::Tally;
 
 #[test]
 fn no_damaged_document_harms_its_reader() {

@@ -2,8 +2,6 @@
 //!
 //! Prints which did, and after how many seeds; with `UPDATE_DOCS=1` into `README.md` beside this file, too.
 // Not as `required-features`: cargo refuses every pattern of names that such a test matches.
-#![cfg(feature = "mutations")]
-
 #[path = "golden/cluster.rs"]
 mod cluster;
 #[path = "../lab/mod.rs"]

@@ -9,13 +9,13 @@ use std::env;
 use lab::{MANY, cores, play, play_all};
 use lectern_raft::sim::Options;
 
-/// Enough to notice what is broken, while one works.
-const FEW: u64 = 200;
+/// The default number of simulated clusters. `scripts/test --long` simulates 5,000.
+const DEFAULT_SEEDS: u64 = 500;
 
 #[test]
 fn seeds_of_trouble_violate_nothing_and_recover() {
-    let count =
-        env::var("LECTERN_SIM_SEEDS").map_or(FEW, |count| count.parse().expect("LECTERN_SIM_SEEDS is a number"));
+    let count = env::var("LECTERN_SIM_SEEDS")
+        .map_or(DEFAULT_SEEDS, |count| count.parse().expect("LECTERN_SIM_SEEDS is a number"));
     let mut seeds = 0..count;
     let summary = play_all(|| seeds.next(), cores(), &Options::default(), |_| {});
     let table = summary.table();

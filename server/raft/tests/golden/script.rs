@@ -10,7 +10,7 @@ use lectern_raft::{
     membership::Request,
 };
 
-use crate::cluster::{Cluster, describe, hello};
+use super::cluster::{Cluster, describe, hello};
 
 /// The connection of a hello that gets no answer back.
 const HEARD: u64 = 0;

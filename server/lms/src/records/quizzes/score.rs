@@ -33,12 +33,12 @@ pub(crate) struct Mark {
 pub(crate) struct Typed<'a> {
     pub text: &'a str,
     /// `’` and `'` are the same: word processors write the one, and keyboards the other.
-    pub with_look_alikes: bool,
+    pub with_lookalikes: bool,
 }
 
 impl Typed<'_> {
     fn folded(self, text: &str) -> String {
-        if self.with_look_alikes { folded(&text.chars().map(as_typed).collect::<String>()) } else { folded(text) }
+        if self.with_lookalikes { folded(&text.chars().map(as_typed).collect::<String>()) } else { folded(text) }
     }
 
     /// Returns whether it is an answer with `*` for any text.

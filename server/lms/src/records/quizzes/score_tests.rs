@@ -5,7 +5,7 @@ use crate::requests::quizzes::fixture::{chosen, item, typed};
 use super::*;
 
 fn read(text: &str) -> Typed<'_> {
-    Typed { text, with_look_alikes: true }
+    Typed { text, with_lookalikes: true }
 }
 
 fn marked(kind: ItemKind, answer: &Answer, regrades: &[&ItemRegrade]) -> (i64, bool) {
@@ -87,7 +87,7 @@ fn quotation_marks_and_dashes_are_those_of_the_keyboard() {
     ] {
         assert!(mark(&accepted(kept), &[], read(typed), POINT, &[]).right, "{kept}: {typed}");
     }
-    let older = Typed { with_look_alikes: false, ..read("D'Arcy") };
+    let older = Typed { with_lookalikes: false, ..read("D'Arcy") };
     assert!(!mark(&accepted("D’Arcy"), &[], older, POINT, &[]).right, "as older nodes compare it");
 }
 

@@ -50,13 +50,13 @@ pub(crate) fn complete(
 
 /// Marks every question, and adds them up.
 pub(crate) fn mark(store: &dyn Store, quiz: &QuizRecord, attempt: &mut QuizAttemptRecord) -> StoreResult<()> {
-    let with_look_alikes = levels::has_typed_answers(store)?;
+    let with_lookalikes = levels::has_typed_answers(store)?;
     for question in &mut attempt.questions {
         let item = bank::version(store, &question.item_id, question.version)?;
         let text = question.answer.as_ref().map_or("", |answer| &answer.text);
         let regrades = regrade::of_question(store, quiz, question, &item)?;
         let regrades: Vec<_> = regrades.iter().collect();
-        let typed = score::Typed { text, with_look_alikes };
+        let typed = score::Typed { text, with_lookalikes };
         let mark = score::mark(&item, &score::places(question), typed, question.points, &regrades);
         (question.score, question.right, question.dropped) = (mark.score, mark.right, mark.dropped);
         // A correction of the question may have decided it.

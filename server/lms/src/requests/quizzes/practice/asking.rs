@@ -95,7 +95,7 @@ pub(crate) fn answer_practice(
     attempt::check_answer(content.kind(), &question, &answer)?;
     let is_answered = score::is_answered(Some(&answer));
     question.answer = Some(answer.clone());
-    let typed = score::Typed { text: &answer.text, with_look_alikes: levels::has_typed_answers(&*tx.store)? };
+    let typed = score::Typed { text: &answer.text, with_lookalikes: levels::has_typed_answers(&*tx.store)? };
     let mark = score::mark(&content, &score::places(&question), typed, 0, &[]);
     question.right = mark.right;
     let seen = quiz_evidence::see(tx, &user_id, &asked.item_id)?;

@@ -1,8 +1,6 @@
 //! Tests of membership: growing a cluster, refusals, operators' requests, and a lost majority.
 
 mod lab;
-#[path = "../loopback/mod.rs"]
-mod loopback;
 
 use lab::{Lab, eventually};
 use lectern_proto::v1::{

@@ -1,0 +1,3 @@
+//! Integration tests of this crate.
+
+mod ics;

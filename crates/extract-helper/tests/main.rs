@@ -1,0 +1,6 @@
+//! Integration tests of PDF extraction.
+
+mod extract;
+mod odd;
+mod odd_documents;
+mod pdf;

@@ -1,0 +1,5 @@
+//! Integration tests of the state machine.
+
+mod determinism;
+mod layers;
+mod replay;

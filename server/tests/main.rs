@@ -1,0 +1,6 @@
+//! Integration tests that run several nodes in one process.
+
+mod cluster;
+mod guessing;
+mod loopback;
+mod members;

@@ -1,0 +1,7 @@
+//! Integration tests of the chaos tester.
+
+mod broken_store;
+mod generated;
+mod lists_and_keys;
+mod registers;
+mod short_run;

@@ -1,0 +1,60 @@
+//! Checks that no test is left out of the build by accident.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use lectern_tests::Ran;
+use serde_json::Value;
+
+/// Returns the workspace's packages, as `cargo metadata` describes them.
+fn packages() -> Vec<Value> {
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["metadata", "--no-deps", "--offline", "--format-version=1"]).current_dir(env!("CARGO_MANIFEST_DIR"));
+    let metadata = Ran::new("cargo metadata".into(), cargo.output().expect("cargo starts")).json();
+    metadata["packages"].as_array().expect("a list of packages").clone()
+}
+
+fn targets<'a>(package: &'a Value, kind: &'a str) -> impl Iterator<Item = &'a Value> {
+    package["targets"].as_array().expect("a list of targets").iter().filter(move |target| target["kind"][0] == kind)
+}
+
+fn path(value: &Value) -> PathBuf {
+    value.as_str().expect("a path").into()
+}
+
+/// Returns the name of the module that a file or folder holds, if it holds one.
+fn module_name(entry: &Path) -> Option<&str> {
+    let is_module = entry.extension().is_some_and(|extension| extension == "rs") || entry.join("mod.rs").exists();
+    entry.file_stem()?.to_str().filter(|_| is_module)
+}
+
+/// Each crate links its integration tests into one program, so a file that `main.rs` omits would never run.
+#[test]
+fn every_test_file_is_compiled() {
+    for package in packages() {
+        let folder = path(&package["manifest_path"]).with_file_name("tests");
+        let roots: Vec<PathBuf> = targets(&package, "test").map(|target| path(&target["src_path"])).collect();
+        let main = fs::read_to_string(folder.join("main.rs")).unwrap_or_default();
+        for entry in fs::read_dir(&folder).into_iter().flatten().flatten().map(|entry| entry.path()) {
+            let Some(name) = module_name(&entry) else { continue };
+            let is_compiled = roots.contains(&entry) || main.lines().any(|line| line == format!("mod {name};"));
+            assert!(is_compiled, "add `mod {name};` to {}/main.rs", folder.display());
+        }
+    }
+}
+
+#[test]
+fn test_script_runs_every_test_program() {
+    let script = include_str!("../../scripts/test");
+    for package in packages() {
+        for target in targets(&package, "test") {
+            let name = target["name"].as_str().expect("a name");
+            assert!(script.contains(&format!("--test {name}")), "scripts/test doesn't run {}", target["src_path"]);
+        }
+        for target in targets(&package, "bin").filter(|target| target["test"] == false) {
+            let source = fs::read_to_string(path(&target["src_path"])).expect("the source is readable");
+            assert!(!source.contains("#[cfg(test)]"), "{} has tests, but `test = false`", target["name"]);
+        }
+    }
+}
