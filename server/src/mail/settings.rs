@@ -1,5 +1,6 @@
 //! `[mail]` in server.toml.
 
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 use lettre::message::Mailbox;
@@ -55,7 +56,7 @@ fn usual_delay() -> u64 {
 impl MailSettings {
     /// Returns the key that is wrong, and why.
     pub(crate) fn problem(&self) -> Option<(&'static str, String)> {
-        let is_local = matches!(&*self.server, "localhost" | "::1") || self.server.starts_with("127.");
+        let is_local = self.server == "localhost" || self.server.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
         let has_link = ["://", "www."].iter().any(|link| self.signature.to_lowercase().contains(link));
         let wrong = [
             ("server", self.server.is_empty() || self.server.contains(char::is_whitespace), "name the mail server"),
@@ -115,6 +116,7 @@ pub(super) mod tests {
         let key = |settings: MailSettings| settings.problem().map(|(key, _)| key);
         assert_eq!(key(local()), None);
         assert_eq!(key(MailSettings { server: "smtp.example.org".into(), ..local() }), Some("security"));
+        assert_eq!(key(MailSettings { server: "127.mail.example.org".into(), ..local() }), Some("security"));
         assert_eq!(key(MailSettings { user: Some("lectern".into()), ..local() }), Some("password_file"));
         assert_eq!(key(MailSettings { sender: "Lectern".into(), ..local() }), Some("sender"));
         assert_eq!(key(MailSettings { signature: "See https://example.org".into(), ..local() }), Some("signature"));
