@@ -3,7 +3,7 @@
 mod common;
 mod contracts;
 mod isolation;
-mod tools;
-mod verify;
 #[path = "../../tests/src/skip.rs"]
 mod skip;
+mod tools;
+mod verify;
